@@ -78,38 +78,11 @@ def parse_json_object(text: object) -> Object:
     return value
 
 
-def read_json_record(text: object, shape: t.Mapping[str, type] | None = None) -> Object | None:
-    """Return a stored JSON object; None if the text is missing or damaged, or lacks a field of ``shape``."""
-    try:
-        record = parse_json(text)
-    except ValueError:
-        return None
-    return record if is_dict_with_value_types(record, shape or {}) else None
-
-
 def parse_non_negative_int(text: object) -> int | None:
     """Return the text as an integer, or None unless it consists of at most 18 ASCII digits."""
     digits = str(text)
     is_valid = digits.isascii() and digits.isdigit() and len(digits) <= MAX_INT64_DIGITS
     return int(digits) if is_valid else None
-
-
-def is_dict_with_value_types(obj: object, shape: t.Mapping[str, type]) -> t.TypeGuard[Object]:
-    """Return whether ``obj`` is a dict that has every key of ``shape``, with a value of that type.
-
-    A type such as ``list[dict[str, int]]`` also applies to the items, whose integers must fit into 64 bits.
-    """
-    return isinstance(obj, dict) and all(_has_type(obj.get(key), hint) for key, hint in shape.items())
-
-
-def _has_type(value: t.Any, hint: t.Any) -> bool:
-    container_type = t.get_origin(hint)
-    if container_type is None:
-        return isinstance(value, hint) and (hint is bool or not isinstance(value, bool))
-    return isinstance(value, container_type) and all(
-        _has_type(item, t.get_args(hint)[-1]) and not (isinstance(item, int) and item.bit_length() > 64)
-        for item in (value.values() if container_type is dict else value)
-    )
 
 
 def _parse_bounded_int(digits: str) -> int:

@@ -52,13 +52,18 @@ def load_newest_receipt(release, step):
     return model.build_operation_report(parse_stored_receipt(receipts[max(receipts)]))
 
 
+def read_schema(release, step):
+    """Return the schema in which a step stored its backup's manifest."""
+    return json.loads(load(release, step, "ConfigMap")[-1]["data"]["manifest.json"])["schema"]
+
+
 def load_manifest(release, step):
     """Return the manifest of a step's backup and its row in the catalog. The backup must be restorable."""
     config_map = load(release, step, "ConfigMap")[-1]
     backup_id = config_map["metadata"]["name"].removeprefix(f"{NAME}-b-")
     stored = manifests.parse_stored_backup(config_map["data"], backup_id, "cluster")
     row = catalog.build_backup_row(stored, read_keys(release), now=0)
-    assert row["counts"] and row["complete"] and manifests.is_well_formed(stored.manifest)
+    assert row["counts"] and row["complete"]
     return stored.manifest, row
 
 

@@ -13,9 +13,18 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import script_setup
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records import state_annotations
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.journal import DONE
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest import Manifest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest_schemas import (
+    to_stored_fields,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.volumes import (
+    list_file_differences,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults, pod_scripts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+from ansible_collections.robustmq.placement_center.plugins.module_utils.untrusted import read_record
 
 from tests.compatibility.recordings import (
     NAME,
@@ -25,6 +34,7 @@ from tests.compatibility.recordings import (
     load_manifest,
     load_newest_receipt,
     read_keys,
+    read_schema,
 )
 from tests.integration.support.playbooks.releases import FOURTH
 
@@ -55,18 +65,22 @@ def test_backup_manifest_of_release_0_3_0_loads_with_every_volume_and_the_broker
     step, schema, method
 ):
     manifest, row = load_manifest(WITH_BROKER, step)
-    assert (manifest["schema"], row["method"], bool(row["proven"])) == (schema, method, step == "drill")
-    assert [
-        manifests.find_volume_for_member(manifest, each)["source"]["ordinal"] for each in ORDINALS
-    ] == ORDINALS
+    assert (read_schema(WITH_BROKER, step), row["method"], bool(row["proven"])) == (
+        schema,
+        method,
+        step == "drill",
+    )
+    assert [manifest.find_volume_for_member(each).source.ordinal for each in ORDINALS] == ORDINALS
     assert manifests.read_broker_settings(manifest) == read_broker_settings()._replace(service={})
 
 
 def test_new_backup_manifest_stores_the_broker_service_without_changing_the_broker_key_of_0_3_0():
     (old, _row), settings = load_manifest(WITH_BROKER, "backup"), read_broker_settings()
-    new = old | manifests.build_broker_keys(settings)
-    assert new["broker"] == old["broker"] and manifests.read_broker_settings(new) == settings
-    assert not manifests.read_broker_settings(new | {"broker_service": {"ports": [1]}}).service
+    new = manifests.add_broker_settings(old, settings)
+    assert new.broker == old.broker and manifests.read_broker_settings(new) == settings
+    assert not read_record(
+        Manifest, to_stored_fields(new) | {"broker_service": {"ports": [1]}}
+    ).broker_service
 
 
 @pytest.mark.parametrize("release, members", [(FOURTH, 1), (WITH_BROKER, 3)])
@@ -74,9 +88,9 @@ def test_backup_manifest_of_schema_4_covers_unlisted_files_with_a_file_count_and
     release, members
 ):
     manifest, _row = load_manifest(release, "many_files")
-    assert (manifest["schema"], len(manifests.list_member_volumes(manifest))) == (4, members)
-    assert manifests.count_files(manifest) > 3000 * members
-    assert "combined hash" in manifests.list_file_differences(manifest, [])[-1]
+    assert (read_schema(release, "many_files"), len(manifest.member_volumes)) == (4, members)
+    assert manifest.file_count > 3000 * members
+    assert "combined hash" in list_file_differences(manifest.files, [], manifest.unlisted)[-1]
 
 
 def test_restore_journals_of_release_0_3_0_have_valid_signatures_and_the_last_lists_all_4_volumes():
@@ -84,7 +98,7 @@ def test_restore_journals_of_release_0_3_0_have_valid_signatures_and_the_last_li
     signer = journal.JournalSigner(config_maps[0]["metadata"]["namespace"], NAME, read_keys(FOURTH))
     *unfinished, finished = map(signer.read_and_verify_journal, config_maps)
     assert {each.ended for each in unfinished} == {""}
-    assert (finished.ended, len(finished.new), len(finished.old)) == (journal.DONE, 4, 4)
+    assert (finished.ended, len(finished.new), len(finished.old)) == (DONE, 4, 4)
 
 
 def test_broker_stored_by_release_0_3_0_is_due_for_a_restart_after_hibernate_but_not_after_wake():

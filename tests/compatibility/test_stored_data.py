@@ -32,6 +32,16 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.records 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import (
     DataAnnotation,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.journal import (
+    DONE,
+    JOURNAL_KEY,
+    get_backup_id_of_unfinished_restore,
+    parse_journal,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.names import BACKUP_LABEL
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.signed_manifest import (
+    decompress_annotation,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
     PHASE_DONE,
     PHASE_HELD,
@@ -93,13 +103,10 @@ def test_backup_of_an_earlier_release_stays_valid_after_a_new_key_is_prepended_t
 @schema_1_releases
 def test_backup_manifest_of_release_0_1_0_loads_with_its_snapshot_volumes_files_and_image(release):
     stored = load_backup(release).manifest
-    assert manifests.is_well_formed(stored)
-    method, location = manifests.read_storage_location(stored)
-    assert (method, location["name"]) == ("snapshot", f"{NAME}-b-{BACKUP_IDS[release]}-s1")
-    assert [
-        manifests.find_volume_for_member(stored, ordinal)["source"]["ordinal"] for ordinal in range(3)
-    ] == [2, 2, 2]
-    assert manifests.count_files(stored) == 6
+    method, location = stored.storage_method, stored.location
+    assert (method, location.name) == ("snapshot", f"{NAME}-b-{BACKUP_IDS[release]}-s1")
+    assert [stored.find_volume_for_member(ordinal).source.ordinal for ordinal in range(3)] == [2, 2, 2]
+    assert stored.file_count == 6
     assert (
         manifest_objects.find_statefulset(stored)["spec"]["template"]["spec"]["containers"][0]["image"]
         == OLD_IMAGE
@@ -109,10 +116,8 @@ def test_backup_manifest_of_release_0_1_0_loads_with_its_snapshot_volumes_files_
 @each_release
 def test_old_backup_manifest_loads_identically_from_its_volume_snapshot_content_and_its_config_map(release):
     (content,) = load(release, "backup", "VolumeSnapshotContent")
-    texts = manifests.decompress_annotation(annotations_of(content)[manifests.MANIFEST_ANNOTATION])
-    stored = manifests.parse_stored_backup(
-        texts, content["metadata"]["labels"][manifests.BACKUP_LABEL], "storage"
-    )
+    texts = decompress_annotation(annotations_of(content)[manifests.MANIFEST_ANNOTATION])
+    stored = manifests.parse_stored_backup(texts, content["metadata"]["labels"][BACKUP_LABEL], "storage")
     assert stored.manifest == load_backup(release).manifest
     assert catalog.find_problem_code(stored, read_keys(release)) == ""
 
@@ -127,12 +132,10 @@ def test_restic_backup_of_release_0_1_0_verifies_and_loads_with_its_repository_a
     stored = manifests.parse_stored_backup(
         load(release, "restic", "ConfigMap")[-1]["data"], backup_id, "cluster"
     )
-    assert catalog.find_problem_code(stored, read_keys(release)) == "" and manifests.is_well_formed(
-        stored.manifest
-    )
-    method, location = manifests.read_storage_location(stored.manifest)
-    assert (stored.id, method, location["repository"]) == (backup_id, "restic", "pvc:repository/pc")
-    assert location["snapshot"].startswith(snapshot)
+    assert catalog.find_problem_code(stored, read_keys(release)) == ""
+    method, location = stored.manifest.storage_method, stored.manifest.location
+    assert (stored.id, method, location.repository) == (backup_id, "restic", "pvc:repository/pc")
+    assert location.snapshot.startswith(snapshot)
 
 
 @pytest.mark.parametrize("release, time", [(FIRST, "2026-12-26T01:19:39Z"), (SECOND, "2026-12-26T01:26:16Z")])
@@ -288,19 +291,19 @@ def test_restore_journal_of_release_0_1_0_loads_at_every_step_and_is_unfinished_
     release, newest_index
 ):
     config_maps = load_journals(release)
-    journals = [journal.parse_journal(config_map) for config_map in config_maps]
+    journals = [parse_journal(config_map) for config_map in config_maps]
     progress = [(len(each.new), each.stopped, each.opened, each.ended) for each in journals]
     assert progress[0] == (0, False, False, "")
-    assert progress[-3:] == [(3, True, False, ""), (3, True, True, ""), (3, True, True, journal.DONE)]
+    assert progress[-3:] == [(3, True, False, ""), (3, True, True, ""), (3, True, True, DONE)]
     assert {(each.backup, each.replicas, each.before) for each in journals} == {(BACKUP_IDS[release], 3, 3)}
     assert journals[-1].newest == {"metadata_0": newest_index}
-    unfinished = [names.get_backup_id_of_unfinished_restore(config_map) for config_map in config_maps]
+    unfinished = [get_backup_id_of_unfinished_restore(config_map) for config_map in config_maps]
     assert unfinished == [BACKUP_IDS[release]] * (len(config_maps) - 1) + [""]
 
 
 @each_release
 def test_volumes_retained_by_a_restore_of_an_earlier_release_match_its_journal_and_are_not_deletable(release):
-    finished = journal.parse_journal(load_journals(release)[-1])
+    finished = parse_journal(load_journals(release)[-1])
     volumes = load(release, "restore", "PersistentVolume")
     assert {old.volume for old in finished.old.values()} == {each["metadata"]["name"] for each in volumes}
     assert all(
@@ -328,11 +331,11 @@ def test_unfinished_restore_journal_of_0_1_0_is_accepted_with_its_signing_key_an
 def test_unsigned_restore_journal_of_release_0_1_0_needs_user_confirmation_only_while_unfinished():
     unfinished, *_between, finished = load_journals(FIRST)
     identity = (f"stored-{FIRST}", NAME, read_keys(FIRST))
-    assert journal.JournalSigner(*identity).read_and_verify_journal(finished).ended == journal.DONE
+    assert journal.JournalSigner(*identity).read_and_verify_journal(finished).ended == DONE
     with pytest.raises(Refused) as error:
         journal.JournalSigner(*identity).read_and_verify_journal(unfinished)
     assert error.value.reason == "journal_unproven"
-    confirmed = journal.JournalSigner(*identity, accepted_unsigned_text=unfinished["data"][names.JOURNAL_KEY])
+    confirmed = journal.JournalSigner(*identity, accepted_unsigned_text=unfinished["data"][JOURNAL_KEY])
     assert confirmed.read_and_verify_journal(unfinished).backup == BACKUP_IDS[FIRST]
 
 
@@ -444,11 +447,8 @@ def test_backup_of_release_0_2_0_is_listed_as_valid_and_has_a_volume_for_each_me
     stored = manifests.parse_stored_backup(config_map["data"], backup_id, "cluster")
     row = catalog.build_backup_row(stored, read_keys(release), now=0)
     assert (row["counts"], row["method"], bool(row["proven"])) == (True, method, step == "drill")
-    assert stored.manifest["schema"] == (2 if release == THIRD_V0_4 else 1)
-    assert manifests.is_well_formed(stored.manifest)
-    sources = [
-        manifests.find_volume_for_member(stored.manifest, each)["source"]["ordinal"] for each in ordinals
-    ]
+    assert stored.stored.header.schema == (2 if release == THIRD_V0_4 else 1)
+    sources = [stored.manifest.find_volume_for_member(each).source.ordinal for each in ordinals]
     assert sources == (list(ordinals) if release == THIRD_V0_4 else sources[:1] * 3)
 
 
@@ -459,7 +459,7 @@ def test_restore_journal_of_release_0_2_0_has_a_valid_signature_at_every_step(re
     *unfinished, finished = map(signer.read_and_verify_journal, config_maps)
     assert {each.ended for each in unfinished} == {""}
     assert (finished.ended, finished.backup, len(finished.new)) == (
-        journal.DONE,
+        DONE,
         BACKUP_IDS[release],
         len(ordinals),
     )

@@ -16,6 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
     views,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import probes, script_setup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.journal import DONE
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
     PHASE_DONE,
 )
@@ -106,11 +107,9 @@ def test_volume_size_read_from_a_stored_broker_is_the_new_size_after_an_expansio
 )
 def test_backup_manifest_loads_with_every_volume_and_the_broker_service_settings(release, copies):
     manifest, _row = load_manifest(release, "backup")
-    sources = [
-        manifests.find_volume_for_member(manifest, each)["source"]["ordinal"] for each in (1, 2, 3, 101)
-    ]
+    sources = [manifest.find_volume_for_member(each).source.ordinal for each in (1, 2, 3, 101)]
     assert sources == [*copies, 101]
-    assert bool(manifests.read_session_cutoff(manifest)) is (release == RELEASE_0_6)
+    assert bool(manifest.session_cutoff) is (release == RELEASE_0_6)
     assert manifests.read_broker_settings(manifest) == read_settings(release)
 
 
@@ -136,7 +135,7 @@ def test_restore_journals_have_valid_signatures_and_the_last_lists_all_4_volumes
     signer = journal.JournalSigner(config_maps[0]["metadata"]["namespace"], NAME, read_keys(release))
     *unfinished, finished = map(signer.read_and_verify_journal, config_maps)
     assert {each.ended for each in unfinished} == {""}
-    assert (finished.ended, len(finished.new), len(finished.old)) == (journal.DONE, 4, 4)
+    assert (finished.ended, len(finished.new), len(finished.old)) == (DONE, 4, 4)
     receipt = load_newest_receipt(release, "restore")
     assert (receipt.kind, receipt.state) == ("restore", "done")
 
@@ -157,8 +156,8 @@ def test_every_kind_of_manifest_of_release_0_6_0_has_a_valid_signature_and_a_cop
     backup_id = config_map["metadata"]["name"].removeprefix(f"{NAME}-b-")
     stored = manifests.parse_stored_backup(config_map["data"], backup_id, "cluster")
     row = catalog.build_backup_row(stored, read_keys(RELEASE_0_6), now=0)
-    assert (stored.manifest["schema"], row["reason"]) == (schema, "members_differed" if schema == 5 else "")
-    assert all(manifests.find_volume_for_member(stored.manifest, each)["files"] for each in (1, 2, 3))
+    assert (stored.stored.header.schema, row["reason"]) == (schema, "members_differed" if schema == 5 else "")
+    assert all(stored.manifest.find_volume_for_member(each).files for each in (1, 2, 3))
 
 
 def test_trial_records_of_release_0_5_0_are_intact_and_passed():

@@ -1,21 +1,22 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Builds the part of a manifest that describes the volumes of all members (schemas 2, 3 and 5)."""
+"""Builds the part of a manifest that describes the volumes of all members."""
 
 from __future__ import annotations
 
+import typing as t
 from collections import Counter
+from dataclasses import replace
 
-from ..aliases import Object
 from ..copies import commit_index
-from . import coverage, differences, layout, manifests
+from ..records.manifest import Difference, LastLogIndexBounds, Manifest, RaftGroup, RecordSummary
+from . import coverage, layout, manifests
 from .capture import CapturedVolumes
-from .layout import LastLogIndexBounds
 from .plan import GRADE_BY_SOURCE
 from .volume import VolumeCopy
 
 
-def build_all_volumes_manifest(captured: CapturedVolumes, main_manifest: Object) -> Object:
+def build_all_volumes_manifest(captured: CapturedVolumes, main_manifest: Manifest) -> Manifest:
     """Return a backup manifest that describes the volumes of all members.
 
     The result extends ``main_manifest``, which describes only the main volume. It adds the other volumes and
@@ -23,7 +24,7 @@ def build_all_volumes_manifest(captured: CapturedVolumes, main_manifest: Object)
     """
     observation, _health = captured.main_copy.state_before
     problems = {
-        member.ordinal: _explain_unusable_copy(captured, member.ordinal, main_manifest["groups"])
+        member.ordinal: _explain_unusable_copy(captured, member.ordinal, main_manifest.groups)
         for member in observation.members
     }
     log_ends = {
@@ -65,57 +66,49 @@ def build_all_volumes_manifest(captured: CapturedVolumes, main_manifest: Object)
     }
     used_volumes = [*(captured.volumes[ordinal] for ordinal in used_ordinals), *filter(None, [broker])]
     are_all_opened = all(volume.raft_state is not None for volume in used_volumes)
-    return {
-        **main_manifest,
-        **_describe_broker(captured),
-        "grade": max(GRADE_BY_SOURCE[volume.source] for volume in used_volumes),
-        "schema": manifests.SCHEMA_WITH_BROKER if broker else manifests.SCHEMA_ALL_VOLUMES,
-        "level": main_manifest["level"] if are_all_opened else min(main_manifest["level"], 1),
-        "content": _add_log_difference_to_unapplied_count(
-            main_manifest["content"],
+    manifest = replace(
+        main_manifest,
+        grade=max(GRADE_BY_SOURCE[volume.source] for volume in used_volumes),
+        level=main_manifest.level if are_all_opened else min(main_manifest.level, 1),
+        content=_add_log_difference_to_unapplied_count(
+            main_manifest.content,
             [log_ends[ordinal] for ordinal in used_ordinals | {copies.caught_up_ordinals[0]}],
         ),
-        "others": [
-            _build_secondary_volume_entry(volume)
+        others=tuple(
+            volume.describe()
             for volume in (*captured.volumes.values(), broker)
             if volume and volume.storage_location and not volume.is_main
-        ],
-        "layout": {
-            **restore_layout.to_manifest(),
-            "longest": {group: list(end) for group, end in longest_log_ends.items()},
-            "problems": problem_messages,
-            # With these, a restore can choose another layout if a copy is lost.
-            "log_ends": {
-                str(ordinal): {group: list(end) for group, end in ends.items()}
-                for ordinal, ends in log_ends.items()
-            },
-            "caught_up": list(copies.caught_up_ordinals),
-            "leaders": dict(copies.leaders),
-        },
-        "shards": shards,
-        **_describe_difference(captured),
-    }
+        ),
+        layout=replace(
+            restore_layout,
+            longest=longest_log_ends,
+            problems=tuple(problem_messages),
+            log_ends=log_ends,
+            caught_up=copies.caught_up_ordinals,
+            leaders=copies.leaders,
+        ),
+        shards=shards,
+        difference=_describe_difference(captured),
+    )
+    return _add_broker(manifest, captured)
 
 
-def _describe_broker(captured: CapturedVolumes) -> Object:
-    """Return the manifest's keys about the managed broker; empty if the cluster has none."""
+def _add_broker(manifest: Manifest, captured: CapturedVolumes) -> Manifest:
+    """Return the manifest with the managed broker's settings, or with the cause of its omission."""
     broker = captured.broker
     if broker is None:
-        return {"broker_omitted": captured.broker_omission} if captured.broker_omission else {}
+        return replace(manifest, broker_omitted=captured.broker_omission or None)
     if not broker.storage_location:
-        return {
-            "broker_omitted": broker.unusable_reason,
-            **({"broker_failed": True} if broker.is_serving else {}),
-        }
+        return replace(manifest, broker_omitted=broker.unusable_reason, broker_failed=broker.is_serving)
     ends = {shard.name: end for shard, end in broker.end_offsets.items()}
-    return {**manifests.build_broker_keys(broker.settings), "broker_offsets": ends}
+    return manifests.add_broker_settings(replace(manifest, broker_offsets=ends), broker.settings)
 
 
-def _describe_difference(captured: CapturedVolumes) -> Object:
-    """Return the manifest's keys for a backup of members that differ; empty for any other backup."""
+def _describe_difference(captured: CapturedVolumes) -> Difference | None:
+    """Return how the members' records differ; None if they agree."""
     cause = captured.volumes[captured.main_copy.member.ordinal].run.options.difference
     if not cause:
-        return {}
+        return None
     observation, _health = captured.main_copy.state_before
     findings = [each.message for each in commit_index.find_members_missing_records(observation).values()]
     restorable = [
@@ -123,18 +116,10 @@ def _describe_difference(captured: CapturedVolumes) -> Object:
         for ordinal, volume in captured.volumes.items()
         if volume.is_main or (volume.is_caught_up and volume.raft_state and not volume.unusable_reason)
     ]
-    return differences.build_manifest_keys(findings or [cause], restorable)
+    return Difference(tuple(dict.fromkeys(findings or [cause])), tuple(sorted(restorable)))
 
 
-def _build_secondary_volume_entry(volume: VolumeCopy) -> Object:
-    return {
-        **volume.to_manifest(),
-        **manifests.build_manifest_file_fields(volume.files),
-        "grade": GRADE_BY_SOURCE[volume.source],
-    }
-
-
-def _explain_unusable_copy(captured: CapturedVolumes, ordinal: int, groups: Object) -> str:
+def _explain_unusable_copy(captured: CapturedVolumes, ordinal: int, groups: t.Mapping[str, RaftGroup]) -> str:
     """Return why a member cannot be restored from its own copy, or an empty string if it can.
 
     This check ignores how the copy relates to the copies of the other members.
@@ -151,7 +136,7 @@ def _explain_unusable_copy(captured: CapturedVolumes, ordinal: int, groups: Obje
     if captured.main_copy.member.ordinal in differing:
         return "The member's records may differ from those of the main copy."
     if any(
-        group["voters"] != [sorted(member.id for member in observation.members)] for group in groups.values()
+        group.voters != [sorted(member.id for member in observation.members)] for group in groups.values()
     ):
         return (
             "The volume copy cannot be used, because the voters of a raft group do not match the"
@@ -161,7 +146,7 @@ def _explain_unusable_copy(captured: CapturedVolumes, ordinal: int, groups: Obje
         needs_opening = volume.source == "live" or not volume.is_caught_up
         return "The volume copy was not verified by starting a test server on it." if needs_opening else ""
     for name, group in groups.items():
-        if not volume.is_caught_up and volume.raft_state[name]["applied_term"] != group["term"]:
+        if not volume.is_caught_up and volume.raft_state[name].applied_term != group.term:
             return (
                 "The volume copy is outdated: its data is from before the last leader election in raft"
                 f" group {name}."
@@ -190,15 +175,15 @@ def _find_last_log_index_bounds(
     for group, end in observed.items():
         raft_state = volume.raft_state[group]
         # A server started on a leader's copy resumes its term and appends entries that were not stored.
-        at_least = raft_state["applied" if captured.leaders[group] == ordinal else "last_log"] or 0
-        at_most = min(end.at_most, raft_state["last_log"])
+        at_least = (raft_state.applied if captured.leaders[group] == ordinal else raft_state.last_log) or 0
+        at_most = min(end.at_most, raft_state.last_log or 0)
         ends[group] = LastLogIndexBounds(min(at_least, at_most), at_most)  # a sole voter also applies them
     return ends
 
 
 def _add_log_difference_to_unapplied_count(
-    digest: Object | None, log_ends: list[dict[str, LastLogIndexBounds]]
-) -> Object | None:
+    digest: RecordSummary | None, log_ends: list[dict[str, LastLogIndexBounds]]
+) -> RecordSummary | None:
     """Return the digest of the main copy's records, adjusted for copies whose raft logs differ in length.
 
     The digest's ``unapplied`` value counts the log entries that may still change the records after a restore.
@@ -212,4 +197,4 @@ def _add_log_difference_to_unapplied_count(
         max(ends[group].at_most for ends in log_ends) - min(ends[group].at_least for ends in log_ends)
         for group in log_ends[0]
     )
-    return {**digest, "unapplied": digest["unapplied"] + spread}
+    return replace(digest, unapplied=digest.unapplied + spread)

@@ -20,10 +20,11 @@ from ..errors import PcError, Refused, end_sentence
 from ..k8s.namespace_limits import is_quota_error
 from ..progress import prefix_lines
 from ..reasons import get_rule
+from ..records.manifest import LastLogIndexBounds, LogEndsByGroup
 from ..server.shards import Shard, has_message_storage
 from . import layout
 from .broker_volume import BrokerVolumeCopy, plan_broker_copy
-from .layout import LastLogIndexBounds, LogEndsByGroup, VolumeCopySet
+from .layout import VolumeCopySet
 from .steps import BackupRun, CopyContext
 from .volume import VolumeCopy
 

@@ -13,9 +13,10 @@ from ..cluster.model import Reason
 from ..compat import UTC
 from ..errors import Refused
 from ..reasons import get_rule
-from . import lineage, manifests
+from ..records.signed_manifest import SigningKeys, read_restore_test_time
+from . import lineage
 from .key_files import LegacyKey
-from .manifests import SigningKeys, StoredBackup
+from .manifests import StoredBackup
 
 MAX_NAMED_BACKUPS = 10  # in one message
 
@@ -27,7 +28,7 @@ class RetentionCandidate(t.NamedTuple):
     created_at: str  # RFC 3339
     is_verified: bool
     restores_every_member: bool = True  # a restore brings back the data of every member
-    sequence: int = 0  # see ``lineage.get_sequence``
+    sequence: int = 0  # see ``Manifest.sequence``
     has_broker_volume: bool = False
     may_lack_broker_messages: bool = False
 
@@ -113,56 +114,48 @@ MIN_VERIFIED_LEVEL = 1  # a backup is valid once every file was read back from s
 
 def find_problem_code(backup: StoredBackup, signing_keys: SigningKeys | None) -> str:
     """Return the reason code that makes a backup invalid, or an empty string if the backup is valid."""
-    if backup.problem_code:
-        return str(backup.problem_code)
-    if not backup.is_finished:
+    if not backup.is_finished and backup.stored.is_intact:
         return "backup_unfinished"
-    problem_code = manifests.find_signature_problem(backup.manifest, backup.signature, signing_keys)
-    is_unsigned_but_usable = problem_code and not get_rule(problem_code).manifest_untrusted
-    if is_unsigned_but_usable and not manifests.is_well_formed(backup.manifest):
-        return "manifest_damaged"
-    if not problem_code and backup.manifest["level"] < MIN_VERIFIED_LEVEL:
+    problem_code = backup.stored.find_problem(signing_keys)
+    if problem_code:
+        return problem_code
+    if backup.manifest.level < MIN_VERIFIED_LEVEL:
         return "backup_unverified"
-    return problem_code or ("members_differed" if manifests.has_differing_members(backup.manifest) else "")
+    return "members_differed" if backup.manifest.difference else ""
 
 
 def is_finished_and_signed(backup: StoredBackup, signing_keys: SigningKeys | None) -> bool:
-    """Return whether the backup's manifest can be trusted. The backup's data may be unverified or lost."""
-    return (
-        backup.is_finished
-        and not backup.problem_code
-        and not manifests.find_signature_problem(backup.manifest, backup.signature, signing_keys)
-    )
+    """Return whether the backup's manifest is trusted and readable. The data may be unverified or lost."""
+    return backup.is_finished and not backup.stored.find_problem(signing_keys)
 
 
 def build_backup_row(backup: StoredBackup, signing_keys: SigningKeys | None, now: float) -> Object:
     """Return the entry for one backup in the result of ``pc_backup_info``."""
-    manifest = backup.manifest
     problem_code = find_problem_code(backup, signing_keys) or ("snapshot_gone" if backup.is_data_lost else "")
-    restore_tested_at = manifests.read_restore_test_time(backup.restore_test_record, backup.id, signing_keys)
+    restore_tested_at = read_restore_test_time(backup.restore_test_record, backup.id, signing_keys)
     row: Object = {
         "id": backup.id,
         "where": backup.found_in,
         "reason": problem_code,
         "counts": not problem_code,
         "proven": restore_tested_at,
-        "key": backup.signature.key,
+        "key": backup.stored.signature.key,
     }
-    if not manifest or get_rule(problem_code).manifest_untrusted:
+    if not backup.is_readable or get_rule(problem_code).manifest_untrusted:
         empty_fields = {"created": "", "age_seconds": 0, "grade": "", "method": "", "level": 0, "bytes": 0}
         return {**row, **empty_fields, "fence": {}, "complete": False}
 
-    age_seconds = now - parse_timestamp(manifest["created"]).timestamp()
-    manifest_fields = {name: manifest[name] for name in ("created", "grade", "method", "fence")}
-    manifest_fields |= {
-        "bytes": manifests.compute_total_bytes(manifest),
-        "complete": manifests.restores_every_member(manifest),
-    }
+    manifest = backup.manifest
     return {
         **row,
-        **manifest_fields,
-        "age_seconds": int(age_seconds),
-        "level": 3 if restore_tested_at else manifest["level"],
+        "created": manifest.created,
+        "grade": manifest.grade,
+        "method": manifest.method,
+        "fence": manifest.fence,
+        "bytes": manifest.total_bytes,
+        "complete": manifest.restores_every_member,
+        "age_seconds": int(now - parse_timestamp(manifest.created).timestamp()),
+        "level": 3 if restore_tested_at else manifest.level,
     }
 
 
@@ -171,7 +164,7 @@ def warn_about_lost_signing_key(backups: t.Sequence[StoredBackup]) -> list[Reaso
 
     Call this after creating a new signing key, because that key cannot verify the older signatures.
     """
-    signed_ids = [backup.id for backup in backups if backup.signature.hmac]
+    signed_ids = [backup.id for backup in backups if backup.stored.signature.hmac]
     if not signed_ids:
         return []
     text = (
@@ -203,15 +196,12 @@ def warn_about_legacy_signatures(
 
 def _find_legacy_signature(backup: StoredBackup, signing_keys: SigningKeys | None) -> tuple[str, str]:
     """Return the part of a backup that a ``LegacyKey`` signed, and the key's flaw. The flaw may be empty."""
-    flaw = find_key_flaw(
-        signing_keys,
-        lambda keys: not manifests.find_signature_problem(backup.manifest, backup.signature, keys),
-    )
+    flaw = find_key_flaw(signing_keys, backup.stored.is_signed_by)
     if flaw:
         return f"backup {backup.id}", flaw
     flaw = find_key_flaw(
         signing_keys,
-        lambda keys: manifests.read_restore_test_time(backup.restore_test_record, backup.id, keys),
+        lambda keys: read_restore_test_time(backup.restore_test_record, backup.id, keys),
     )
     return f"the restore test of backup {backup.id}", flaw
 

@@ -10,38 +10,26 @@ from __future__ import annotations
 
 import typing as t
 from collections import defaultdict
+from dataclasses import replace
 
-from ..aliases import Object
+from ..records.manifest import IN_MEMORY, NO_OWN_COPY, ON_BROKER, ShardGroup, ShardSummary
 from ..redact import sanitize_line
 from ..server.shards import MAX_TOPIC_LENGTH, MAX_TOPICS_SHOWN, Shard
-from ..untrusted import is_dict_with_value_types
 
 # The manifest has to fit into an annotation, and MQTT creates a shard for every topic.
 MAX_TOPICS_STORED = 600
 
-# Why shards are not covered.
-ON_BROKER, IN_MEMORY, NO_OWN_COPY = "on_broker", "in_memory", "no_own_copy"
 _LOCATION_TEXT_BY_REASON = {
     ON_BROKER: "on the volume of broker {node}",
     IN_MEMORY: "only in the memory of node {node}",
     NO_OWN_COPY: "on the member with ID {node}, whose volume is restored from another member's copy",
 }
-_ROW_SCHEMA: t.Mapping[str, type] = {
-    "node": int,
-    "shards": int,
-    "topic_count": int,
-    "topics": list,
-    "reason": str,
-}
 
 
 def summarize_shard_coverage(
     shards: t.Iterable[Shard], member_ids: t.Container[int], ids_with_own_copy: t.Container[int]
-) -> Object:
+) -> ShardSummary:
     """Return a summary of which message shards a backup can restore.
-
-    The summary has two lists, ``covered`` and ``not_covered``. Each row groups the shards that have the same
-    leader node and, if they are not covered, the same reason.
 
     :param ids_with_own_copy: IDs of the members and brokers that are restored from their own copy.
     """
@@ -54,58 +42,39 @@ def summarize_shard_coverage(
             reason = NO_OWN_COPY if shard.leader in member_ids else ON_BROKER
         groups[shard.leader, reason].append(shard)
 
-    summary: Object = {"covered": [], "not_covered": []}
+    rows = []
     for (node, reason), group in sorted(groups.items()):
         topics = sorted({shard.topic for shard in group})
         stored_topics = [
             sanitize_line(topic, MAX_TOPIC_LENGTH) for topic in topics[: MAX_TOPICS_STORED // len(groups)]
         ]
         shard_count = len({shard.name for shard in group})
-        row = {
-            "node": node,
-            "shards": shard_count,
-            "topic_count": len(topics),
-            "topics": stored_topics,
-            "reason": reason,
-        }
-        summary["not_covered" if reason else "covered"].append(row)
-    return summary
+        rows.append(ShardGroup(node, shard_count, len(topics), tuple(stored_topics), reason))
+    return _sort_into_summary(rows)
 
 
-def reassign_member_shards(
-    summary: Object | None, member_ids: t.Container[int], ids_with_own_copy: t.Container[int]
-) -> Object | None:
-    """Return the summary for a restore in which other members get their own copy than the backup planned."""
-    if summary is None:
-        return None
-    result: Object = {"covered": [], "not_covered": []}
-    for row in (*summary["covered"], *summary["not_covered"]):
-        if row["node"] in member_ids and row["reason"] != IN_MEMORY:
-            row = {**row, "reason": "" if row["node"] in ids_with_own_copy else NO_OWN_COPY}
-        result["not_covered" if row["reason"] else "covered"].append(row)
-    return result
-
-
-def is_valid_shard_summary(summary: t.Any) -> bool:
-    """Return whether a manifest's shard summary is well formed. None (shards unknown) is also valid."""
-    if summary is None:
-        return True
-    if not is_dict_with_value_types(summary, {"covered": list, "not_covered": list}):
-        return False
-    return all(is_dict_with_value_types(row, _ROW_SCHEMA) for row in summary["covered"]) and all(
-        is_dict_with_value_types(row, _ROW_SCHEMA) and row["reason"] in _LOCATION_TEXT_BY_REASON
-        for row in summary["not_covered"]
+def _sort_into_summary(rows: t.Sequence[ShardGroup]) -> ShardSummary:
+    return ShardSummary(
+        tuple(row for row in rows if not row.reason), tuple(row for row in rows if row.reason)
     )
 
 
-def omits_all_messages(summary: Object | None) -> bool:
-    """Return whether the backup has no messages, because they are on a broker's volume that it omits."""
-    if summary is None or summary["covered"]:
-        return False
-    return any(row["reason"] == ON_BROKER for row in summary["not_covered"])
+def reassign_member_shards(
+    summary: ShardSummary | None, member_ids: t.Container[int], ids_with_own_copy: t.Container[int]
+) -> ShardSummary | None:
+    """Return the summary for a restore in which other members get their own copy than the backup planned."""
+    if summary is None:
+        return None
+    rows = [
+        replace(row, reason="" if row.node in ids_with_own_copy else NO_OWN_COPY)
+        if row.node in member_ids and row.reason != IN_MEMORY
+        else row
+        for row in (*summary.covered, *summary.not_covered)
+    ]
+    return _sort_into_summary(rows)
 
 
-def describe_uncovered_shards(summary: Object | None) -> list[str]:
+def describe_uncovered_shards(summary: ShardSummary | None) -> list[str]:
     """Return one message for each group of message shards that the backup cannot restore.
 
     :param summary: the shard summary; None if the shards could not be listed.
@@ -118,13 +87,13 @@ def describe_uncovered_shards(summary: Object | None) -> list[str]:
             )
         ]
     return [
-        f"The messages of {row['shards']} shard(s) are stored"
-        f" {_LOCATION_TEXT_BY_REASON[row['reason']].format(node=row['node'])}. Topics: {_format_topics(row)}."
-        for row in summary["not_covered"]
+        f"The messages of {row.shards} shard(s) are stored"
+        f" {_LOCATION_TEXT_BY_REASON[row.reason].format(node=row.node)}. Topics: {_format_topics(row)}."
+        for row in summary.not_covered
     ]
 
 
-def _format_topics(row: Object) -> str:
-    shown = [sanitize_line(str(topic), MAX_TOPIC_LENGTH) for topic in row["topics"][:MAX_TOPICS_SHOWN]]
-    omitted_count = row["topic_count"] - len(shown)
+def _format_topics(row: ShardGroup) -> str:
+    shown = [sanitize_line(topic, MAX_TOPIC_LENGTH) for topic in row.topics[:MAX_TOPICS_SHOWN]]
+    omitted_count = row.topic_count - len(shown)
     return ", ".join(shown) + (f" and {omitted_count} more topics" if omitted_count > 0 else "")

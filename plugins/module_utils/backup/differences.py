@@ -8,15 +8,14 @@ a usable backup. A restore gives the records of one side to all members, so that
 
 from __future__ import annotations
 
-import typing as t
+from dataclasses import replace
 
-from ..aliases import Object
 from ..cluster.model import Reason
 from ..errors import BadInput, PcError
+from ..records.manifest import Manifest, RestoreLayout
 from ..redact import sanitize_line
 from . import manifests
 from .gaps import format_member_list
-from .layout import RestoreLayout
 
 DIFFERENCE_CODES = (
     "content_missing",
@@ -33,48 +32,39 @@ def is_caused_by_difference(error: PcError, has_differing_members: bool) -> bool
     return error.reason in DIFFERENCE_CODES or (error.reason == "not_safe_to_stop" and has_differing_members)
 
 
-def build_manifest_keys(findings: t.Iterable[str], restorable_ordinals: t.Iterable[int]) -> Object:
-    """Return the keys that mark a manifest. The schema keeps earlier releases from selecting the backup.
-
-    :param restorable_ordinals: the members whose copy a restore can give to all members.
-    """
-    difference = {"findings": list(dict.fromkeys(findings)), "restorable": sorted(restorable_ordinals)}
-    return {"schema": manifests.SCHEMA_MEMBERS_DIFFERED, "difference": difference}
-
-
-def select_records_of_member(manifest: Object, ordinal: int | None) -> Object:
+def select_records_of_member(manifest: Manifest, ordinal: int | None) -> Manifest:
     """Return the manifest for a restore that gives this member's copy to all members.
 
     None, and any backup whose members agreed, give the manifest unchanged.
 
     :raises BadInput: the backup has no verified copy of that member.
     """
-    if not manifests.has_differing_members(manifest) or ordinal in (None, manifest["source"]["ordinal"]):
+    if not manifest.difference or ordinal in (None, manifest.source.ordinal):
         return manifest
-    restorable = manifest["difference"]["restorable"]
-    stored = [volume["source"]["ordinal"] for volume in manifests.list_member_volumes(manifest)]
+    restorable = manifest.difference.restorable
+    stored = [volume.source.ordinal for volume in manifest.member_volumes]
     if ordinal is None or ordinal not in restorable or ordinal not in stored:
         raise BadInput(
             "ordinal",
             ordinal,
-            f"backup {manifest['id']} has verified copies only of {format_member_list(restorable)}.",
+            f"backup {manifest.id} has verified copies only of {format_member_list(restorable)}.",
             "Set ``pc_ordinal`` to one of the members that the message lists.",
         )
-    layout = RestoreLayout(dict.fromkeys(manifests.read_restore_layout(manifest).copy_of, ordinal))
+    layout = RestoreLayout(dict.fromkeys(manifest.layout.copy_of, ordinal))
     # The digest counts the main copy's records.
-    return {**manifests.replace_restore_layout(manifest, layout), "content": None}
+    return replace(manifests.replace_restore_layout(manifest, layout), content=None)
 
 
-def warn_about_difference(manifest: Object) -> list[Reason]:
+def warn_about_difference(manifest: Manifest) -> list[Reason]:
     """Return a warning that says whose records a restore uses; an empty list if the members agreed."""
-    if not manifests.has_differing_members(manifest):
+    if not manifest.difference:
         return []
-    findings = " ".join(map(sanitize_line, manifest["difference"]["findings"]))
-    sources = set(manifests.read_restore_layout(manifest).copy_of.values())
+    findings = " ".join(map(sanitize_line, manifest.difference.findings))
+    sources = set(manifest.layout.copy_of.values())
     text = (
-        f"The members' records differed when backup {manifest['id']} was taken. {findings} All members get"
+        f"The members' records differed when backup {manifest.id} was taken. {findings} All members get"
         f" the records of {format_member_list(sources)}."
     )
-    if others := set(manifest["difference"]["restorable"]) - sources:
+    if others := set(manifest.difference.restorable) - sources:
         text += f" To restore those of {format_member_list(others)} instead, set pc_ordinal to one of them."
     return [Reason("members_differed", text)]

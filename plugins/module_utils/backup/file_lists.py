@@ -5,28 +5,29 @@
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 
-from ..aliases import Object
-from ..copies.mover_output import HashedFile
-from . import manifests
+from ..records.manifest import Manifest
+from ..records.volumes import Volume, summarize_files
 
 MAX_LISTED_FILES = 3000  # an annotation has room for about 4,000
 
+VolumeT = t.TypeVar("VolumeT", bound=Volume)
 
-def shorten_file_lists(manifest: Object, kept_paths: t.Container[str]) -> Object:
+
+def shorten_file_lists(manifest: Manifest, kept_paths: t.Container[str]) -> Manifest:
     """Return the manifest, with one hash in place of each volume's file list if the lists are too long.
 
     A restore then still detects any difference, but cannot name the file.
 
     :param kept_paths: the files that stay listed, because a restore rewrites them.
     """
-    if manifests.count_files(manifest) <= MAX_LISTED_FILES:
+    if manifest.file_count <= MAX_LISTED_FILES:
         return manifest
 
-    def shorten(volume: Object) -> Object:
-        listed = [row for row in volume["files"] if row["path"] in kept_paths]
-        unlisted = [HashedFile(**row) for row in volume["files"] if row["path"] not in kept_paths]
-        return {**volume, "files": listed, "unlisted": manifests.summarize_files(unlisted)}
+    def shorten(volume: VolumeT) -> VolumeT:
+        listed = tuple(file for file in volume.files if file.path in kept_paths)
+        unlisted = [file for file in volume.files if file.path not in kept_paths]
+        return replace(volume, files=listed, unlisted=summarize_files(unlisted))
 
-    others = {"others": list(map(shorten, manifest["others"]))} if "others" in manifest else {}
-    return {**shorten(manifest), **others, "schema": max(manifest["schema"], manifests.SCHEMA_MANY_FILES)}
+    return replace(shorten(manifest), others=tuple(map(shorten, manifest.others)))

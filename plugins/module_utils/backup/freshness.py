@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from ..context import ModuleContext
 from ..errors import Refused
-from . import catalog, manifests
+from . import catalog
 from .store import BackupStore
 
 
@@ -20,7 +20,7 @@ def check_recent_backup(ctx: ModuleContext, max_backup_hours: int, max_drill_day
     backups += store.list_deleted_tested_backups()
     rows = [catalog.build_backup_row(backup, signing_keys, now) for backup in backups]
     for row, backup in zip(rows, backups, strict=True):
-        row["counts"] &= manifests.satisfies_age_limits(backup.manifest)
+        row["counts"] = row["counts"] and backup.manifest.satisfies_age_limits
     warnings = catalog.warn_about_legacy_signatures(backups, signing_keys)
     if max_backup_hours:
         warnings += catalog.warn_if_recent_backups_are_incomplete(rows, max_backup_hours)

@@ -6,12 +6,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
 from ..cluster.broker_names import BROKER_ID
 from ..cluster.model import Reason
 from ..errors import end_sentence
+from ..records.manifest import ON_BROKER, Manifest, ShardSummary
 from ..redact import sanitize_line
-from . import coverage, manifests
+from . import coverage
 
 
 def format_member_list(ordinals: t.Collection[int]) -> str:
@@ -22,17 +22,17 @@ def format_member_list(ordinals: t.Collection[int]) -> str:
     return f"member{'s' if len(ordinals) > 1 else ''} {', '.join(map(str, sorted(ordinals)))}"
 
 
-def list_message_loss_warnings(manifest: Object) -> list[Reason]:
+def list_message_loss_warnings(manifest: Manifest) -> list[Reason]:
     """Return a warning for each part of the message data that this backup cannot restore."""
-    if manifests.has_all_volumes(manifest):
+    if manifest.has_all_volumes:
         warnings = _warn_about_inconsistent_copies(manifest)
-        if "broker_omitted" in manifest:
-            warnings.append(warn_about_omitted_broker(manifest["broker_omitted"]))
-        return warnings + warn_about_uncovered_shards(manifest["shards"])
-    if manifests.restores_every_member(manifest):
+        if manifest.broker_omitted is not None:
+            warnings.append(warn_about_omitted_broker(manifest.broker_omitted))
+        return warnings + warn_about_uncovered_shards(manifest.shards)
+    if manifest.restores_every_member:
         return []
     text = (
-        f"Backup {manifest['id']} contains only the volume of member {manifest['source']['ordinal']}."
+        f"Backup {manifest.id} contains only the volume of member {manifest.source.ordinal}."
         " Messages stored on the other members (retained messages, last wills, queued messages) are not"
         " backed up."
     )
@@ -44,26 +44,24 @@ def warn_about_omitted_broker(cause: str) -> Reason:
     return Reason("messages_not_covered", f"The broker's volume could not be copied. {sanitize_line(cause)}")
 
 
-def may_lack_broker_messages(manifest: Object) -> bool:
+def may_lack_broker_messages(manifest: Manifest) -> bool:
     """Return whether the cluster may have had messages on a broker's volume that this backup omits.
 
     The shards show that even if every object of the broker was deleted, or the manifest records no omission.
     """
-    if "broker" in manifest:
+    if manifest.broker:
         return False
-    shards = manifest.get("shards")
-    if "broker_omitted" in manifest or shards is None:
+    shards = manifest.shards
+    if manifest.broker_omitted is not None or shards is None:
         return True
-    return any(
-        (row["node"], row["reason"]) == (BROKER_ID, coverage.ON_BROKER) for row in shards["not_covered"]
-    )
+    return any((row.node, row.reason) == (BROKER_ID, ON_BROKER) for row in shards.not_covered)
 
 
-def warn_about_uncovered_shards(summary: Object | None) -> list[Reason]:
+def warn_about_uncovered_shards(summary: ShardSummary | None) -> list[Reason]:
     """Return one warning for each group of message shards that the backup cannot restore."""
     extent = (
         "NO MQTT MESSAGES can be restored from this backup, because it omits the broker's volume."
-        if coverage.omits_all_messages(summary)
+        if summary and summary.omits_all_messages
         else "Some messages cannot be restored from this backup."
     )
     return [
@@ -72,11 +70,11 @@ def warn_about_uncovered_shards(summary: Object | None) -> list[Reason]:
     ]
 
 
-def _warn_about_inconsistent_copies(manifest: Object) -> list[Reason]:
-    layout = manifests.read_restore_layout(manifest)
-    if not manifests.omits_member_messages(manifest):
+def _warn_about_inconsistent_copies(manifest: Manifest) -> list[Reason]:
+    layout = manifest.layout
+    if not manifest.omits_member_messages:
         return []
-    problems = " ".join(end_sentence(sanitize_line(problem)) for problem in manifest["layout"]["problems"])
+    problems = " ".join(end_sentence(sanitize_line(problem)) for problem in manifest.layout.problems)
     donor = layout.copy_of[layout.members_without_own_copy[0]]
     omitted = format_member_list(layout.members_without_own_copy)
     text = (

@@ -20,11 +20,12 @@ from ..k8s.storage.volumes import get_claim_ref, patch_pv_after_owner_check
 from ..operation.lease_rules import format_kubernetes_microtime
 from ..operation.lock import ClusterLock, raise_if_restore_unfinished
 from ..operation.stepwise import is_operation_confirmed
+from ..records.manifest import Manifest
+from ..records.names import BACKUP_ID_PATTERN, BackupRef
 from ..volumes.kept import list_latest_kept_volumes
 from ..volumes.kept_reader import read_cluster_volumes
 from ..wait import describe_wait
 from . import catalog, listing, local_snapshots, manifests
-from .manifests import BackupRef
 from .methods import METHODS
 from .steps import generate_backup_id
 from .store import BackupStore
@@ -107,7 +108,7 @@ class _KeptStorage:
         self._runner = listing.build_job_runner(ctx)
         self._statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
         self.warnings: list[str] = []
-        requested_ids = set(manifests.BACKUP_ID_PATTERN.findall(" ".join(options.names_to_delete)))
+        requested_ids = set(BACKUP_ID_PATTERN.findall(" ".join(options.names_to_delete)))
         self.backups = {each.id: each for each in self._list_backups(requested_ids)}
         self._all_volumes = read_cluster_volumes(ctx, self._statefulset)
         self.volumes = {name: volume for name, volume in self._all_volumes.items() if volume.is_kept}
@@ -154,7 +155,7 @@ class _KeptStorage:
         others = [
             each
             for each in self.backups.values()
-            if each.id not in item_names and not each.is_data_lost and manifests.is_well_formed(each.manifest)
+            if each.id not in item_names and not each.is_data_lost and each.is_readable
         ]
         dependents = {
             name: [
@@ -178,8 +179,8 @@ class _KeptStorage:
             backup, volume = self.backups.get(name), self._all_volumes.get(name)
             if backup and not catalog.is_finished_and_signed(backup, self._keys):
                 text = (
-                    f"Cannot delete backup {name}: its manifest cannot be trusted (it is unfinished or"
-                    " could not be verified), so the wrong data might be deleted."
+                    f"Cannot delete backup {name}: its manifest cannot be trusted (it is unfinished,"
+                    " unreadable or unverified), so the wrong data might be deleted."
                 )
                 yield Refused(catalog.find_problem_code(backup, self._keys), text)
             elif backup and name in ids_in_use:
@@ -200,14 +201,14 @@ class _KeptStorage:
 
     def delete(self, item_names: t.Sequence[str]) -> None:
         """Delete these backups and volumes, with their data."""
-        ctx, by_destination = self._ctx, dict[tuple[str, str], list[Object]]()
+        ctx, by_destination = self._ctx, dict[tuple[str, str], list[Manifest]]()
         for name in item_names:
             if volume := self.volumes.get(name):
                 patch = build_reclaim_policy_patch("Delete", volume.raw["metadata"]["resourceVersion"])
                 patch_pv_after_owner_check(ctx.kube, name, patch, get_claim_ref(volume.raw).__eq__)
                 continue
             backup = self.backups[name]
-            method, repository = manifests.read_method_and_repository(backup.manifest)
+            method, repository = backup.manifest.storage_method, backup.manifest.location.repository
             # A repository can have a new address, for example in another Kubernetes cluster.
             repository = self._options.repository if backup.found_in == "repository" else repository
             by_destination.setdefault((method, repository), []).append(backup.manifest)
@@ -220,7 +221,7 @@ class _KeptStorage:
             for manifest in METHODS[method].delete_backups(
                 runner, ref, format_kubernetes_microtime(now), unwanted
             ):
-                self._store.delete_manifest(manifest["id"], self._keys)
+                self._store.delete_manifest(manifest.id, self._keys)
         self._wait_for_volumes([name for name in item_names if name in self.volumes])
 
     def _wait_for_volumes(self, volume_names: t.Sequence[str]) -> None:

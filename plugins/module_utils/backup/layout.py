@@ -24,22 +24,12 @@ from __future__ import annotations
 import itertools
 import typing as t
 
-from ..aliases import Object
+from ..records.manifest import LastLogIndexBounds, LogEndsByGroup, RestoreLayout
 
 # The share of the leader's retained log that a copy may lag by. The rest is for entries written at startup.
 USABLE_LOG_SHARE = 0.8
 # Trying every combination doubles in cost with each member.
 MAX_MEMBERS_SEARCHED = 9
-
-
-class LastLogIndexBounds(t.NamedTuple):
-    """The lower and upper bound for the last index of one raft log in a copy."""
-
-    at_least: int
-    at_most: int
-
-
-LogEndsByGroup: t.TypeAlias = t.Mapping[str, LastLogIndexBounds]  # by raft group
 
 
 class VolumeCopySet(t.NamedTuple):
@@ -54,26 +44,6 @@ class VolumeCopySet(t.NamedTuple):
     # The copies that contain every write from before the backup. The main copy comes first.
     caught_up_ordinals: tuple[int, ...]
     retained_entries: int  # how many log entries a leader keeps
-
-
-class RestoreLayout(t.NamedTuple):
-    """The plan for a restore: which volume copy each member gets, and which members start first."""
-
-    copy_of: t.Mapping[int, int]  # ordinal of the restored member -> ordinal of the copied member
-    start_first: tuple[int, ...] = ()  # consecutive ordinals; empty if any start order is safe
-
-    @property
-    def members_without_own_copy(self) -> list[int]:
-        """Return the ordinals of the members that are restored from another member's volume copy.
-
-        These members lose the message shards that they stored.
-        """
-        return sorted(ordinal for ordinal, copy in self.copy_of.items() if ordinal != copy)
-
-    def to_manifest(self) -> Object:
-        """Return this restore plan as a dict for the backup manifest."""
-        copy_of = {str(ordinal): copy for ordinal, copy in self.copy_of.items()}
-        return {"copy_of": copy_of, "start_first": list(self.start_first)}
 
 
 def plan_copy_order(

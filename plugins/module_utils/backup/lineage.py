@@ -11,21 +11,15 @@ the cluster's data, where the next backup looks for it.
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 
-from ..aliases import Object
-from ..untrusted import is_dict_with_value_types
-from . import manifests
+from ..records.manifest import Lineage, Manifest
 from .manifests import StoredBackup
 
 
-def get_sequence(manifest: Object) -> int:
-    """Return a number that grows with every backup, whatever the clock shows; 0 if the manifest has none."""
-    return int(manifest.get("lineage", {}).get("sequence", 0))
-
-
-def find_previous(signed: t.Iterable[Object]) -> Object | None:
+def find_previous(signed: t.Iterable[Manifest]) -> Manifest | None:
     """Return the manifest that was written last, of any backup method; None if there is none."""
-    return max(signed, key=lambda manifest: (get_sequence(manifest), manifest["id"]), default=None)
+    return max(signed, key=lambda manifest: (manifest.sequence, manifest.id), default=None)
 
 
 def sort_newest_first(backups: t.Sequence[StoredBackup]) -> list[StoredBackup]:
@@ -33,49 +27,49 @@ def sort_newest_first(backups: t.Sequence[StoredBackup]) -> list[StoredBackup]:
     by_time = sorted(backups, key=lambda backup: backup.id, reverse=True)
     places: dict[str, list[int]] = {}
     for index, backup in enumerate(by_time):
-        if is_dict_with_value_types(lineage := backup.manifest.get("lineage"), {"id": str, "sequence": int}):
-            places.setdefault(lineage["id"], []).append(index)
+        if backup.is_readable and backup.manifest.lineage:
+            places.setdefault(backup.manifest.lineage.id, []).append(index)
     for indexes in places.values():
-        in_order = sorted(
-            (by_time[index] for index in indexes), key=lambda each: -get_sequence(each.manifest)
-        )
+        in_order = sorted((by_time[index] for index in indexes), key=lambda each: -each.manifest.sequence)
         for index, backup in zip(indexes, in_order, strict=True):
             by_time[index] = backup
     return by_time
 
 
-def build_lineage(manifest: Object, previous: Object | None, has_previous_marker: bool = True) -> Object:
-    """Return the value of a new manifest's key ``lineage``.
+def build_lineage(manifest: Manifest, previous: Manifest | None, has_previous_marker: bool = True) -> Lineage:
+    """Return the lineage of a new manifest.
 
     :param has_previous_marker: the cluster's data still has the ID that the previous backup wrote into it.
         Nothing else shows that the data was replaced on the same PVCs, and has then outgrown the old data.
     """
-    if previous and has_previous_marker and _is_continuation(manifest, previous):
-        lineage = previous.get("lineage") or {"id": previous["id"], "includes_unmarked": True}
-    else:
-        lineage = {"id": manifest["id"], "includes_unmarked": False}
-    return {**lineage, "sequence": get_sequence(previous or {}) + 1}
+    sequence = (previous.sequence if previous else 0) + 1
+    if not (previous and has_previous_marker and _is_continuation(manifest, previous)):
+        return Lineage(manifest.id, includes_unmarked=False, sequence=sequence)
+    if previous.lineage:
+        return replace(previous.lineage, sequence=sequence)
+    return Lineage(previous.id, includes_unmarked=True, sequence=sequence)
 
 
-def is_same_lineage(latest: Object, earlier: Object) -> bool:
+def is_same_lineage(latest: Manifest, earlier: Manifest) -> bool:
     """Return whether the backup that was just created may replace an earlier one. If in doubt, it may not."""
-    if "lineage" in earlier:
-        return bool(earlier["lineage"]["id"] == latest["lineage"]["id"])
-    # Neither ``recover`` nor the versions up to 0.2.0 mark their manifests with a lineage.
-    return bool(latest["lineage"]["includes_unmarked"]) and _is_continuation(latest, earlier)
+    if latest.lineage is None:
+        return False
+    if earlier.lineage:
+        return earlier.lineage.id == latest.lineage.id
+    return latest.lineage.includes_unmarked and _is_continuation(latest, earlier)
 
 
-def _is_continuation(later: Object, earlier: Object) -> bool:
+def _is_continuation(later: Manifest, earlier: Manifest) -> bool:
     """Return whether a member still has its PVC, and no raft group's commit index has decreased.
 
     The StatefulSet's UID is no evidence: ``expand`` changes that UID, and ``restore`` does not.
     """
     return not _collect_pvc_uids(later).isdisjoint(_collect_pvc_uids(earlier)) and all(
-        later["fence"].get(group, -1) >= index for group, index in earlier["fence"].items()
+        later.fence.get(group, -1) >= index for group, index in earlier.fence.items()
     )
 
 
-def _collect_pvc_uids(manifest: Object) -> set[str]:
+def _collect_pvc_uids(manifest: Manifest) -> set[str]:
     """Return the UIDs of the members' PVCs. Up to version 0.2.0, a manifest names only the copied PVCs."""
-    copied = (volume["source"].get("claim_uid", "") for volume in manifests.list_member_volumes(manifest))
-    return {*copied, *manifest["cluster"].get("pvc_uids", ())} - {""}
+    copied = (volume.source.claim_uid for volume in manifest.member_volumes)
+    return {*copied, *manifest.cluster.pvc_uids} - {""}

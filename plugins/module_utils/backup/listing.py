@@ -9,8 +9,10 @@ import typing as t
 from ..context import ModuleContext
 from ..copies.job_runner import JobRunner
 from ..copies.mover_options import build_data_mover_config
+from ..records.names import build_backup_labels
+from ..records.signed_manifest import compute_key_id
 from ..wait import Waiter
-from . import catalog, manifests
+from . import catalog
 from .key_files import LegacyKey
 from .store import BackupStore
 
@@ -26,11 +28,11 @@ def list_backups(ctx: ModuleContext) -> dict[str, t.Any]:
     leftovers = [
         f"{obj['kind']}/{obj['metadata']['name']}" for obj in store.list_leftover_objects(signing_keys)
     ]
-    named_ids = {backup.signature.key for backup in backups}
+    named_ids = {backup.stored.signature.key for backup in backups}
     key_ids = [
         key_id
         for key in signing_keys or ()
-        if (key_id := manifests.compute_key_id(key)) in named_ids or not isinstance(key, LegacyKey)
+        if (key_id := compute_key_id(key)) in named_ids or not isinstance(key, LegacyKey)
     ]
     warnings = catalog.warn_about_legacy_signatures(backups, signing_keys)
     return {
@@ -51,5 +53,5 @@ def build_job_runner(ctx: ModuleContext) -> JobRunner:
         .get("template", {})
         .get("spec", {})
     )
-    mover = build_data_mover_config(ctx, manifests.build_backup_labels(ctx.name, "info"), pod_spec)
+    mover = build_data_mover_config(ctx, build_backup_labels(ctx.name, "info"), pod_spec)
     return JobRunner(ctx.kube, mover, ctx.progress.log, Waiter(ctx.params["step_timeout"]))

@@ -12,25 +12,26 @@ import typing as t
 
 from ..aliases import Object, Options
 from ..copies.job_runner import JobRunner
-from ..copies.mover_output import HashedFile
 from ..errors import Refused
 from ..k8s.client import Kube
-from ..untrusted import is_dict_with_value_types
-from . import manifests, restic, snapshot
-from .manifests import BackupRef, CopySource, Signature, StoredBackup
+from ..records.manifest import Manifest
+from ..records.names import BackupRef
+from ..records.signed_manifest import SignedManifest
+from ..records.volumes import HashedFile, Location, Volume
+from . import restic, snapshot
+from .manifests import CopySource, StoredBackup
 
 
 class BackupMethod(t.Protocol):
     """The interface of a backup storage method, such as restic or VolumeSnapshots.
 
     A ``location`` argument says where a volume copy is stored. It is always a value that the same method's
-    ``store_copy`` returned. The backup manifest keeps the location under the method's name, and
-    ``manifests.read_storage_location`` reads it.
+    ``store_copy`` returned. The backup manifest keeps the location under the method's name.
     """
 
     STORES_SEPARATE_COPY: bool  # the method stores a second copy of the data, which must be read back
     NEEDS_SECRET: bool  # the method's Jobs read a password from the mover Secret
-    LOCATION_SCHEMA: t.Mapping[str, type]  # the required keys of a location, and their types
+    LOCATION_FIELDS: tuple[str, ...]  # the fields of a Location that must not be empty
 
     # Preconditions
 
@@ -56,7 +57,7 @@ class BackupMethod(t.Protocol):
 
     def store_copy(
         self, runner: JobRunner, ref: BackupRef, source: CopySource
-    ) -> tuple[Object, tuple[HashedFile, ...]]:
+    ) -> tuple[Location, tuple[HashedFile, ...]]:
         """Store the copy of a volume. Return its location, and the files that the PVC had just before.
 
         The files have hashes, except for a live copy.
@@ -65,7 +66,7 @@ class BackupMethod(t.Protocol):
         """
 
     def store_manifest(
-        self, runner: JobRunner, ref: BackupRef, manifest: Object, signature: Signature
+        self, runner: JobRunner, ref: BackupRef, manifest: Manifest, signed: SignedManifest
     ) -> None:
         """Store the backup manifest with the data, so that it survives the deletion of the namespace.
 
@@ -80,11 +81,11 @@ class BackupMethod(t.Protocol):
             to that backup, and ``LATEST`` allows leaving out those that cannot be the newest usable one.
         """
 
-    def is_part_of_copy(self, location: Object, obj: Object) -> bool:
+    def is_part_of_copy(self, location: Location, obj: Object) -> bool:
         """Return whether an object with a backup label belongs to the stored copy and must be kept."""
 
     def find_copies(
-        self, kube: Kube, ref: BackupRef, locations: t.Mapping[str, Object], runner: JobRunner | None
+        self, kube: Kube, ref: BackupRef, locations: t.Mapping[str, Location], runner: JobRunner | None
     ) -> dict[str, bool]:
         """Return whether each stored copy still exists. Leave out the copies that cannot be checked.
 
@@ -95,14 +96,14 @@ class BackupMethod(t.Protocol):
     # Reading, for a restore, a restore test or the verification of a backup
 
     def explain_unreadable_copies(
-        self, runner: JobRunner, ref: BackupRef, locations: t.Sequence[Object], is_clone: bool
+        self, runner: JobRunner, ref: BackupRef, locations: t.Sequence[Location], is_clone: bool
     ) -> list[str]:
         """Return for each stored copy why it cannot be read now, or an empty string if it can.
 
         :param is_clone: whether the backup comes from another cluster.
         """
 
-    def prepare_pvc_data_source(self, runner: JobRunner, ref: BackupRef, location: Object) -> str:
+    def prepare_pvc_data_source(self, runner: JobRunner, ref: BackupRef, location: Location) -> str:
         """Return the name of the VolumeSnapshot that restored PVCs must use as their data source.
 
         Return an empty string if this method restores into empty PVCs.
@@ -112,7 +113,7 @@ class BackupMethod(t.Protocol):
         self,
         runner: JobRunner,
         ref: BackupRef,
-        location: Object,
+        location: Location,
         job_suffix: str,
         pvc: str,
         affinity: Object | None,
@@ -128,8 +129,8 @@ class BackupMethod(t.Protocol):
     # Deleting
 
     def delete_backups(
-        self, runner: JobRunner, ref: BackupRef, now: str, expired: t.Sequence[Object]
-    ) -> t.Iterator[Object]:
+        self, runner: JobRunner, ref: BackupRef, now: str, expired: t.Sequence[Manifest]
+    ) -> t.Iterator[Manifest]:
         """Delete the stored data of expired backups, and yield each manifest once its data is deleted.
 
         :param ref: names the Jobs.
@@ -142,21 +143,19 @@ METHODS: t.Mapping[str, BackupMethod] = {"snapshot": snapshot, "restic": restic}
 DEFAULT_METHOD, REPOSITORY_METHOD = "snapshot", "restic"
 
 
-def find_storage_method_and_location(manifest: Object) -> tuple[BackupMethod, Object]:
-    """Return the method that stores a backup's copy, and the copy's location.
+def find_storage_method(backup_id: str, volume: Volume) -> BackupMethod:
+    """Return the method that stores a copy.
 
     :raises Refused: this version does not know the method, or the manifest has no valid location.
     """
-    name, location = manifests.read_storage_location(manifest)
-    if name not in METHODS:
+    method = METHODS.get(volume.storage_method)
+    if method is None:
         text = (
-            f"Cannot use backup {manifest.get('id')}: this version of the collection does not support its"
-            f" storage method ({name or 'none'})."
+            f"Cannot use backup {backup_id}: this version of the collection does not support its"
+            f" storage method ({volume.storage_method or 'none'})."
         )
         raise Refused("manifest_unknown_schema", text)
-    if not is_dict_with_value_types(location, METHODS[name].LOCATION_SCHEMA):
-        raise Refused(
-            "manifest_damaged",
-            f"Cannot use backup {manifest.get('id')}: its manifest has no valid storage location.",
-        )
-    return METHODS[name], location
+    if not all(getattr(volume.location, name) for name in method.LOCATION_FIELDS):
+        text = f"Cannot use backup {backup_id}: its manifest has no valid storage location."
+        raise Refused("manifest_damaged", text)
+    return method

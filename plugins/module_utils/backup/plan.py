@@ -23,10 +23,10 @@ from ..cluster.names import (
 from ..cluster.pvc_findings import check_pvc_resize_finished
 from ..cluster.raft import HealthLimits
 from ..copies import commit_index
-from ..copies.mover_output import HashedFile
 from ..errors import Refused, end_sentence
 from ..k8s.api_server_peers import API_SERVERS_ANNOTATION, CONFIGURED_SOURCES_ANNOTATION
 from ..records.names import TRIAL_ANNOTATION_PREFIX
+from ..records.volumes import HashedFile, SourcePvc
 from ..server.profiles import Profile
 from ..volumes import model
 from ..volumes.model import StorageObservation
@@ -258,22 +258,22 @@ def export_object(obj: Object, kind: str, api_version: str) -> Object:
     return exported
 
 
-def describe_source_pvc(member: Member, pvc: Pvc, driver: str, handle: str) -> Object:
-    """Return the manifest's ``source`` entry, which describes the copied member and its PVC."""
+def describe_source_pvc(member: Member, pvc: Pvc, driver: str, handle: str) -> SourcePvc:
+    """Return the manifest's description of the copied member and its PVC."""
     access_modes = sorted(pvc.modes - {"Filesystem", "Block"})
-    return {
-        "ordinal": member.ordinal,
-        "id": member.id,
-        "claim": pvc.name,
-        "claim_uid": pvc.uid,
-        "size": pvc.requested_size,
-        "capacity": pvc.capacity,
-        "class": pvc.storage_class or "",
-        "mode": access_modes[0] if access_modes else "",
-        "volume": pvc.volume,
-        "driver": driver,
-        "handle": handle,
-    }
+    return SourcePvc(
+        ordinal=member.ordinal,
+        id=member.id,
+        claim=pvc.name,
+        claim_uid=pvc.uid,
+        size=pvc.requested_size,
+        capacity=pvc.capacity,
+        class_name=pvc.storage_class or "",
+        mode=access_modes[0] if access_modes else "",
+        volume=pvc.volume,
+        driver=driver,
+        handle=handle,
+    )
 
 
 def resolve_source(source: str) -> str:

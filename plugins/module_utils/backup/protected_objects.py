@@ -3,7 +3,7 @@
 """Decides which objects with backup labels belong to a finished backup and must not be deleted.
 
 Anyone who may edit ConfigMaps can write a manifest in the cluster. A signed manifest therefore protects the
-objects that it names, wherever it was found, and an unsigned manifest never causes a deletion.
+objects that it names, wherever it was found, and an unsigned or unreadable manifest never causes a deletion.
 """
 
 from __future__ import annotations
@@ -12,8 +12,9 @@ import typing as t
 
 from ..aliases import Object
 from ..k8s.objects import get_annotations
-from . import manifests
-from .manifests import BACKUP_LABEL, MANIFEST_ANNOTATION, SigningKeys, StoredBackup
+from ..records.names import BACKUP_LABEL, parse_object_name_suffix
+from ..records.signed_manifest import SigningKeys
+from .manifests import MANIFEST_ANNOTATION, StoredBackup
 from .methods import METHODS
 
 SNAPSHOT_KINDS = ("VolumeSnapshot", "VolumeSnapshotContent")
@@ -36,24 +37,14 @@ class ProtectedObjects:
     ) -> None:
         self._cluster_name = cluster_name
         finished = [backup for backup in backups if backup.is_finished]
-        signed = [
-            backup
-            for backup in finished
-            if not manifests.find_signature_problem(backup.manifest, backup.signature, signing_keys)
-        ]
-        self._signed_locations = [
-            manifests.read_storage_location(volume)
-            for backup in signed
-            for volume in manifests.list_volumes(backup.manifest)
-        ]
+        signed = [backup for backup in finished if not backup.stored.find_problem(signing_keys)]
+        self._signed_volumes = [volume for backup in signed for volume in backup.manifest.volumes]
 
         # Excludes backups that also have a signed manifest. A snapshot missing from that manifest is a
         # discarded attempt.
         signed_ids = {backup.id for backup in signed}
         self._unsigned_backup_ids = {backup.id for backup in finished} - signed_ids
-        self._unknown_method_backup_ids = {
-            backup.id for backup in finished if _read_backup_method_name(backup) not in ("", *METHODS)
-        }
+        self._unsupported_backup_ids = {backup.id for backup in finished if _is_unsupported(backup)}
         self._snapshots_with_manifest = {
             _read_snapshot_name(obj) for obj in objects if _has_manifest_annotation(obj)
         }
@@ -63,32 +54,31 @@ class ProtectedObjects:
         kind = obj["kind"]
         metadata = obj["metadata"]
         backup_id = metadata["labels"][BACKUP_LABEL]
-        suffix = manifests.parse_object_name_suffix(self._cluster_name, metadata["name"])
+        suffix = parse_object_name_suffix(self._cluster_name, metadata["name"])
 
         if kind == "ConfigMap":
             return suffix == ""
         if kind == "PersistentVolumeClaim" and not suffix:
             return True  # the PVC has backup labels, but no backup creates a PVC with this name
-        if backup_id in self._unknown_method_backup_ids:
-            return True  # this version cannot tell which objects the backup's method needs
+        if backup_id in self._unsupported_backup_ids:
+            return True  # this version cannot tell which objects the backup needs
         if kind in SNAPSHOT_KINDS and (
             _read_snapshot_name(obj) in self._snapshots_with_manifest
             or backup_id in self._unsigned_backup_ids
         ):
             return True
         return any(
-            method in METHODS and METHODS[method].is_part_of_copy(location, obj)
-            for method, location in self._signed_locations
+            volume.storage_method in METHODS
+            and METHODS[volume.storage_method].is_part_of_copy(volume.location, obj)
+            for volume in self._signed_volumes
         )
 
 
-def _read_backup_method_name(backup: StoredBackup) -> str:
-    """Return the storage method that a backup's manifest names, or an empty string if it names none.
-
-    The manifest's signature is not checked.
-    """
-    locations = backup.manifest.get("data")
-    return str(next(iter(locations), "")) if isinstance(locations, dict) else ""
+def _is_unsupported(backup: StoredBackup) -> bool:
+    """Return whether the manifest has an unknown schema or storage method. Its signature is not checked."""
+    if backup.is_readable:
+        return backup.manifest.storage_method not in ("", *METHODS)
+    return backup.stored.find_problem(None) == "manifest_unknown_schema"
 
 
 def _has_manifest_annotation(obj: Object) -> bool:

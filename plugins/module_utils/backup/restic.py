@@ -12,17 +12,20 @@ import typing as t
 from ..aliases import Object, Options
 from ..copies import jobs, mover_output, verification
 from ..copies.job_runner import JobRunner
-from ..copies.mover_output import HashedFile
 from ..copies.repository_access import check_repository_access
 from ..errors import BadInput, Refused
 from ..k8s.client import Kube
+from ..records.manifest import Manifest
+from ..records.names import BackupRef
+from ..records.signed_manifest import SignedManifest
+from ..records.volumes import HashedFile, Location
 from . import manifests, restic_manifests, restic_retention
-from .manifests import BackupRef, CopySource, Signature, StoredBackup
+from .manifests import CopySource, StoredBackup
 from .restic_manifests import generate_read_only_job_prefix
 from .restic_tags import DATA_TAG, ID_TAG_PREFIX, MANIFEST_TAG, build_series_tag, build_tags
 
 STORES_SEPARATE_COPY, NEEDS_SECRET = True, True
-LOCATION_SCHEMA: t.Mapping[str, type] = {"repository": str, "snapshot": str}
+LOCATION_FIELDS: tuple[str, ...] = ("repository", "snapshot")
 # Timeout for the repository check before copying. restic itself would retry for 15 minutes.
 REPOSITORY_TIMEOUT_SECONDS = 60.0
 LOCKED_EXIT_CODE = 11
@@ -92,7 +95,7 @@ def _probe_repository(runner: JobRunner, job_name: str, *options: str) -> mover_
 
 def store_copy(
     runner: JobRunner, ref: BackupRef, source: CopySource
-) -> tuple[Object, tuple[HashedFile, ...]]:
+) -> tuple[Location, tuple[HashedFile, ...]]:
     """Back up the PVC with restic. Return the repository with the restic snapshot's ID, and the PVC's files.
 
     :raises Refused: restic failed, or did not store every file.
@@ -122,13 +125,13 @@ def store_copy(
         f"stored restic snapshot {snapshot_id[:8]} ({added_mib:.1f} MiB of new data)"
         f" in {result.duration_seconds:.0f} s"
     )
-    return {"repository": runner.mover.repository, "snapshot": snapshot_id}, files
+    return Location(repository=runner.mover.repository, snapshot=snapshot_id), files
 
 
-def store_manifest(runner: JobRunner, ref: BackupRef, manifest: Object, signature: Signature) -> None:
+def store_manifest(runner: JobRunner, ref: BackupRef, manifest: Manifest, signed: SignedManifest) -> None:
     """Store the manifest as a separate restic snapshot. The manifest's ConfigMap must already exist."""
-    host = manifest["source"]["claim"]
-    tags = ",".join([*build_tags(ref, MANIFEST_TAG), build_series_tag(manifest, signature)])
+    host = manifest.source.claim
+    tags = ",".join([*build_tags(ref, MANIFEST_TAG), build_series_tag(manifest, signed.signature)])
     args = ("backup", "--host", host, "--tag", tags, "--force", jobs.CONFIGMAP_MOUNT)
     name = ref.object_name(manifests.UNFINISHED_MANIFEST_SUFFIX)
     runner.run_or_raise(jobs.build_restic_task(name, *args, configmap=name))
@@ -145,19 +148,19 @@ def list_stored_backups(kube: Kube, ref: BackupRef, runner: JobRunner | None) ->
     return restic_manifests.read_backups(runner, ref)
 
 
-def is_part_of_copy(location: Object, obj: Object) -> bool:
+def is_part_of_copy(location: Location, obj: Object) -> bool:
     """Return False, because a restic copy needs no Kubernetes object."""
     return False
 
 
 def find_copies(
-    kube: Kube, ref: BackupRef, locations: t.Mapping[str, Object], runner: JobRunner | None
+    kube: Kube, ref: BackupRef, locations: t.Mapping[str, Location], runner: JobRunner | None
 ) -> dict[str, bool]:
     """Return whether each copy that was stored in the runner's repository is still there."""
     snapshot_ids = {
-        key: str(location.get("snapshot"))
+        key: location.snapshot
         for key, location in locations.items()
-        if runner and location.get("repository") == runner.mover.repository
+        if runner and location.repository == runner.mover.repository
     }
     if runner is None or not snapshot_ids:
         return {}
@@ -167,7 +170,7 @@ def find_copies(
 
 
 def explain_unreadable_copies(
-    runner: JobRunner, ref: BackupRef, locations: t.Sequence[Object], is_clone: bool
+    runner: JobRunner, ref: BackupRef, locations: t.Sequence[Location], is_clone: bool
 ) -> list[str]:
     """Return a message for each copy, which is empty if the repository contains that copy.
 
@@ -178,24 +181,24 @@ def explain_unreadable_copies(
     listed_ids = {snapshot["id"] for snapshot in mover_output.parse_snapshot_list(listing.log)}
     return [
         "" if snapshot_id in listed_ids else f"The restic repository does not contain snapshot {snapshot_id}."
-        for snapshot_id in (location["snapshot"] for location in locations)
+        for snapshot_id in (location.snapshot for location in locations)
     ]
 
 
-def prepare_pvc_data_source(runner: JobRunner, ref: BackupRef, location: Object) -> str:
+def prepare_pvc_data_source(runner: JobRunner, ref: BackupRef, location: Location) -> str:
     """Return an empty string, because restic restores into empty PVCs."""
     return ""
 
 
 def restore_into_pvc(
-    runner: JobRunner, ref: BackupRef, location: Object, job_suffix: str, pvc: str, affinity: Object | None
+    runner: JobRunner, ref: BackupRef, location: Location, job_suffix: str, pvc: str, affinity: Object | None
 ) -> tuple[HashedFile, ...]:
     """Restore the restic snapshot into the PVC, and return the restored files with their hashes.
 
     :raises Refused: restic failed.
     """
     task = jobs.build_restore_task(
-        ref.object_name(job_suffix), mover_output.validate_snapshot_id(location["snapshot"]), pvc
+        ref.object_name(job_suffix), mover_output.validate_snapshot_id(location.snapshot), pvc
     )
     return verification.fill_and_hash_files(runner, task._replace(affinity=affinity), format_progress)
 

@@ -8,13 +8,13 @@ import secrets
 import typing as t
 from dataclasses import replace
 
-from ..aliases import Object
 from ..copies import jobs
 from ..copies.job_runner import JobRunner
 from ..errors import Refused
+from ..records.names import BackupRef
 from . import manifests, restic_retention, restic_tags
 from .catalog import format_backup_ids
-from .manifests import LATEST, BackupRef, StoredBackup
+from .manifests import LATEST, StoredBackup
 
 # Prints a line "SNAPSHOT/FILE CONTENT" for each file of each snapshot among its arguments.
 PRINT_MANIFESTS_SCRIPT = f"""for id; do
@@ -55,7 +55,9 @@ def read_backups(runner: JobRunner, ref: BackupRef) -> list[StoredBackup]:
             for file in jobs.MANIFEST_FILES
         }
         backup = manifests.parse_stored_backup(files, restic_tags.find_backup_id(snapshot), "repository")
-        backups.append(replace(backup, is_data_lost=not _list_data_ids(backup.manifest) <= listed_ids))
+        volumes = backup.manifest.volumes if backup.is_readable else []
+        data_ids = {volume.location.snapshot for volume in volumes} - {""}
+        backups.append(replace(backup, is_data_lost=not data_ids <= listed_ids))
     return backups
 
 
@@ -81,8 +83,3 @@ def _print_manifests(runner: JobRunner, job_name: str, snapshot_ids: t.Sequence[
 def _dump_file(runner: JobRunner, job_name: str, snapshot_id: str, file: str) -> str:
     args = ("dump", "--no-lock", snapshot_id, f"{jobs.CONFIGMAP_MOUNT}/{file}")
     return runner.run_or_raise(jobs.build_restic_task(job_name, *args)).log.strip()
-
-
-def _list_data_ids(manifest: Object) -> set[str]:
-    locations = (manifests.read_storage_location(volume)[1] for volume in manifests.list_volumes(manifest))
-    return {str(location["snapshot"]) for location in locations if "snapshot" in location}

@@ -15,8 +15,9 @@ from ..copies import jobs, mover_output
 from ..copies.job_runner import JobRunner
 from ..errors import Refused, TimedOut, end_sentence
 from ..reasons import get_rule
+from ..records.manifest import Manifest
+from ..records.names import BackupRef
 from .catalog import format_backup_ids, parse_timestamp
-from .manifests import BackupRef
 from .restic_tags import DATA_TAG, build_cluster_tag, find_backup_id, has_tag, select_manifests
 
 Snapshot = Object
@@ -33,8 +34,8 @@ APPEND_ONLY_ADVICE = (
 
 
 def delete_backups(
-    runner: JobRunner, ref: BackupRef, now: str, expired: t.Sequence[Object]
-) -> t.Iterator[Object]:
+    runner: JobRunner, ref: BackupRef, now: str, expired: t.Sequence[Manifest]
+) -> t.Iterator[Manifest]:
     """Remove the restic snapshots of expired backups, and yield each backup of which no snapshot is left.
 
     This also removes data that interrupted backup runs left behind.
@@ -44,14 +45,14 @@ def delete_backups(
     if not expired:
         return
     snapshots = list_snapshots(runner, ref, ref.object_name("list"), takes_lock=True)
-    unwanted_ids = set(select_snapshots_to_forget(snapshots, [manifest["id"] for manifest in expired], now))
+    unwanted_ids = set(select_snapshots_to_forget(snapshots, [manifest.id for manifest in expired], now))
     cause = ""
     if unwanted_ids:
         snapshots, cause = _forget_snapshots(runner, ref, snapshots, unwanted_ids)
 
     left = [snapshot for snapshot in snapshots if snapshot["id"] in unwanted_ids]
     left_backup_ids = sorted({find_backup_id(snapshot) for snapshot in left})
-    yield from (manifest for manifest in expired if manifest["id"] not in left_backup_ids)
+    yield from (manifest for manifest in expired if manifest.id not in left_backup_ids)
 
     problems = [_describe_backups_left(left_backup_ids, cause)] if left else []
     if len(left) < len(unwanted_ids) and (prune_error := _prune(runner, ref)):

@@ -10,9 +10,10 @@ import re
 import typing as t
 
 from ..aliases import Object
-from . import lineage, manifests
+from ..records.manifest import Manifest
+from ..records.names import BackupRef
+from ..records.signed_manifest import Signature
 from .catalog import MIN_VERIFIED_LEVEL
-from .manifests import BackupRef, Signature
 
 DATA_TAG, MANIFEST_TAG, ID_TAG_PREFIX = "pc-data", "pc-manifest", "pc-id="
 _SERIES_TAG_PATTERN = re.compile(r"pc-series=([0-9a-f]+)-([0-9]{1,18})")
@@ -46,21 +47,21 @@ def select_manifests(snapshots: t.Iterable[Object]) -> list[Object]:
     return [snapshot for snapshot in snapshots if has_tag(snapshot, MANIFEST_TAG)]
 
 
-def build_series_tag(manifest: Object, signature: Signature) -> str:
+def build_series_tag(manifest: Manifest, signature: Signature) -> str:
     """Return the tag that gives a backup's series, and its position in that series.
 
     The backups of a *series* differ in nothing that the choice of ``latest`` depends on, except their time.
     The tag only spares reading their manifests, so no decision trusts it.
     """
     properties = [
-        manifest.get("lineage", {}).get("id", manifest["id"]),  # a lineage stays in one Kubernetes cluster
+        (manifest.lineage or manifest).id,  # a lineage stays in one Kubernetes cluster
         signature.key,
-        manifest["level"] >= MIN_VERIFIED_LEVEL,
-        manifests.has_differing_members(manifest),
-        manifests.restores_every_member(manifest),
+        manifest.level >= MIN_VERIFIED_LEVEL,
+        manifest.difference is not None,
+        manifest.restores_every_member,
     ]
     series = hashlib.sha256(json.dumps(properties).encode()).hexdigest()[:12]
-    return f"pc-series={series}-{lineage.get_sequence(manifest)}"
+    return f"pc-series={series}-{manifest.sequence}"
 
 
 def select_first_and_last_of_each_series(snapshots: t.Iterable[Object]) -> list[Object]:

@@ -6,44 +6,44 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
 from ..cluster.model import Reason
-from . import catalog, differences, gaps, lineage, manifests
+from ..records.manifest import Manifest
+from . import catalog, differences, gaps, lineage
 from .catalog import RetentionCandidate, RetentionPolicy
 from .manifests import StoredBackup
 
 
 def select_expired_backups(
-    signed: t.Sequence[StoredBackup], latest: Object, policy: RetentionPolicy
-) -> tuple[list[Object], list[Reason]]:
+    signed: t.Sequence[StoredBackup], latest: Manifest, policy: RetentionPolicy
+) -> tuple[list[Manifest], list[Reason]]:
     """Return the manifests of the expired backups, and any warning about backups of other lineages.
 
     Only backups with the method, repository and lineage of ``latest`` count or expire. A backup of members
     that differed displaces only others of its kind, also without a policy.
 
-    :param signed: the backups with a valid signature, whose data has just been looked for.
+    :param signed: the backups with a signed and readable manifest, whose data has just been looked for.
     """
-    destination = manifests.read_method_and_repository(latest)
+    destination = latest.storage_method, latest.location.repository
     agreed, differed = [], []
     for backup in signed:
-        if manifests.read_method_and_repository(backup.manifest) != destination:
+        if (backup.manifest.storage_method, backup.manifest.location.repository) != destination:
             continue
-        if not manifests.has_differing_members(backup.manifest):
+        if not backup.manifest.difference:
             agreed.append(backup)
         elif lineage.is_same_lineage(latest, backup.manifest):
             differed.append(backup.manifest)
 
-    differed.sort(key=lineage.get_sequence)
-    if manifests.has_differing_members(latest):
+    differed.sort(key=lambda manifest: manifest.sequence)
+    if latest.difference:
         return differed[: -differences.MAX_KEPT_BACKUPS], []
     expired, warnings = _apply_policy(agreed, latest, policy)
-    last_expired = max(map(lineage.get_sequence, expired), default=0)
-    return [*(each for each in differed if lineage.get_sequence(each) < last_expired), *expired], warnings
+    last_expired = max((manifest.sequence for manifest in expired), default=0)
+    return [*(each for each in differed if each.sequence < last_expired), *expired], warnings
 
 
 def _apply_policy(
-    signed: t.Sequence[StoredBackup], latest: Object, policy: RetentionPolicy
-) -> tuple[list[Object], list[Reason]]:
+    signed: t.Sequence[StoredBackup], latest: Manifest, policy: RetentionPolicy
+) -> tuple[list[Manifest], list[Reason]]:
     if not policy.is_enabled:
         return [], []
 
@@ -56,11 +56,11 @@ def _apply_policy(
             candidates.append(
                 RetentionCandidate(
                     backup.id,
-                    manifest["created"],
-                    manifest["level"] >= catalog.MIN_VERIFIED_LEVEL,
-                    manifests.restores_every_member(manifest),
-                    lineage.get_sequence(manifest),
-                    has_broker_volume="broker" in manifest,
+                    manifest.created,
+                    manifest.level >= catalog.MIN_VERIFIED_LEVEL,
+                    manifest.restores_every_member,
+                    manifest.sequence,
+                    has_broker_volume=manifest.broker is not None,
                     may_lack_broker_messages=gaps.may_lack_broker_messages(manifest),
                 )
             )

@@ -4,9 +4,9 @@
 
 from __future__ import annotations
 
-from ..aliases import Object
 from ..cluster.model import Reason
 from ..errors import PcError, end_sentence
+from ..records.manifest import Manifest
 from . import catalog, retention
 from .catalog import RetentionPolicy
 from .manifests import StoredBackup
@@ -27,7 +27,7 @@ def find_and_record_losses(backup_run: BackupRun) -> list[StoredBackup]:
 
 
 def apply_retention(
-    backup_run: BackupRun, policy: RetentionPolicy, latest: Object
+    backup_run: BackupRun, policy: RetentionPolicy, latest: Manifest
 ) -> tuple[list[str], list[Reason]]:
     """Delete the backups that ``latest`` makes expire, and return their IDs and any warnings.
 
@@ -40,12 +40,12 @@ def apply_retention(
         expired, warnings = retention.select_expired_backups(backups, latest, policy)
         warnings += retention.warn_about_vanished_backups(backups)
         in_use = backup_run.store.list_ids_in_use() if expired else set()
-        unused = [manifest for manifest in expired if manifest["id"] not in in_use]
+        unused = [manifest for manifest in expired if manifest.id not in in_use]
         method = backup_run.method
-        for manifest in method.delete_backups(backup_run.runner, backup_run.ref, latest["created"], unused):
-            backup_run.store.delete_manifest(manifest["id"], backup_run.signing_keys)
-            deleted_ids.append(manifest["id"])
-            backup_run.log(f"deleted backup {manifest['id']}, which expired under the retention policy")
+        for manifest in method.delete_backups(backup_run.runner, backup_run.ref, latest.created, unused):
+            backup_run.store.delete_manifest(manifest.id, backup_run.signing_keys)
+            deleted_ids.append(manifest.id)
+            backup_run.log(f"deleted backup {manifest.id}, which expired under the retention policy")
     except PcError as exc:
         task = "delete all expired backups" if policy.is_enabled else "check the earlier backups"
         warnings.append(Reason("retention_failed", f"Could not {task}: {end_sentence(str(exc))}"))

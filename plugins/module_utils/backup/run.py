@@ -28,6 +28,10 @@ from ..operation.last_runs import run_and_record_result
 from ..operation.lock import ClusterLock, block_evictions, raise_if_restore_unfinished
 from ..operation.message_watch import warn_before_stopping
 from ..reasons import get_rule
+from ..records.formats import to_json_value
+from ..records.manifest import Manifest, ShardSummary
+from ..records.names import build_backup_labels
+from ..records.signed_manifest import SigningKeys, sign_manifest
 from ..redact import sanitize_line
 from ..server.calls import KeyValueClient
 from ..server.mqtt_calls import MqttClient
@@ -55,7 +59,7 @@ from .cold import ColdBackupScaler, block_evictions_until_healthy
 from .gaps import format_member_list
 from .kept_run import list_or_delete_kept_storage
 from .local_snapshots import warn_about_snapshots_on_nodes
-from .manifests import SigningKeys, StoredBackup
+from .manifests import StoredBackup
 from .options import (
     WITHOUT_SNAPSHOTS_TEXT,
     choose_method_without_snapshots,
@@ -79,7 +83,7 @@ def create_backup(
     signing_keys: SigningKeys,
     existing: t.Sequence[StoredBackup],
     is_key_new: bool,
-) -> Object:
+) -> Manifest:
     """Copy and verify the volumes, then sign, store and return the manifest.
 
     :param existing: the cluster's earlier backups, newest first.
@@ -99,7 +103,7 @@ def create_backup(
     certificate = refresh_certificate_copy(mqtt, store.name, backup_run.options.includes_secrets)
     # Write the marker before the commit indexes are read, so that every caught-up copy contains it.
     has_previous_marker = write_marker(
-        backup_run.kv_client, pods, backup_run.id, previous["id"] if previous else ""
+        backup_run.kv_client, pods, backup_run.id, previous.id if previous else ""
     )
     if backup_run.options.should_verify:
         backup_run.record_checker.read_records_before_copy()
@@ -124,40 +128,41 @@ def create_backup(
 
     # Retry, so that a brief API server outage does not waste a copy that may have taken hours.
     manifest = backup_run.waiter.retry(
-        lambda: build_manifest(
-            backup_run, statefulset, captured.main_copy, main_volume.files, main_volume.to_manifest()
-        )
+        lambda: build_manifest(backup_run, statefulset, captured.main_copy, main_volume.describe())
     )
     if backup_run.has_restore_layout:
         manifest = build_all_volumes_manifest(captured, manifest)
-    manifest["lineage"] = lineage.build_lineage(manifest, previous, has_previous_marker)
-    if backup_run.is_repository_unused:
-        manifest["repository_unused"] = True
+    manifest = replace(
+        manifest,
+        lineage=lineage.build_lineage(manifest, previous, has_previous_marker),
+        repository_unused=backup_run.is_repository_unused,
+        connectors=_list_connectors(mqtt),
+    )
     manifest = file_lists.shorten_file_lists(manifest, profile.identity_files)
     backup_run.name_suffix = ""
-    manifest |= _list_connectors(mqtt)
-    _add_secrets(backup_run, manifest, statefulset, certificate)
-    signature = manifests.sign_manifest(manifest, signing_keys[0])
+    manifest = _add_secrets(backup_run, manifest, statefulset, certificate)
+    signed_manifest = sign_manifest(manifest, signing_keys[0])
     backup_run.waiter.check()
     if method.STORES_SEPARATE_COPY:  # the method's Jobs read the manifest from this ConfigMap
-        backup_run.waiter.retry(lambda: store.write_manifest(manifest, signature, finished=False))
-    method.store_manifest(backup_run.runner, backup_run.ref, manifest, signature)
-    backup_run.waiter.retry(lambda: store.write_manifest(manifest, signature, finished=True))
+        backup_run.waiter.retry(lambda: store.write_manifest(signed_manifest, finished=False))
+    method.store_manifest(backup_run.runner, backup_run.ref, manifest, signed_manifest)
+    backup_run.waiter.retry(lambda: store.write_manifest(signed_manifest, finished=True))
     return manifest
 
 
 def _add_secrets(
-    backup_run: BackupRun, manifest: Object, statefulset: Object, certificate: CertificateState
-) -> None:
+    backup_run: BackupRun, manifest: Manifest, statefulset: Object, certificate: CertificateState
+) -> Manifest:
     """Record the members' copy of the certificate, and store the Secrets in an encrypted repository."""
-    if certificate.fingerprint:
-        manifest["certificate"] = certificate.fingerprint
+    manifest = replace(manifest, certificate=certificate.fingerprint)
     if certificate.is_wanted and backup_run.method.NEEDS_SECRET:
-        backup_run.warnings += stored_secrets.add_secrets_to_backup(
+        manifest, warnings = stored_secrets.add_secrets_to_backup(
             backup_run.runner, backup_run.ref, manifest, statefulset, backup_run.raft_monitor.observer.profile
         )
+        backup_run.warnings += warnings
     if stored_secrets.TLS not in stored_secrets.list_stored_kinds(manifest):
         backup_run.warnings += certificate.list_warnings()
+    return manifest
 
 
 def _warn_about_new_key_in_repository(backup_run: BackupRun) -> None:
@@ -168,14 +173,12 @@ def _warn_about_new_key_in_repository(backup_run: BackupRun) -> None:
         backup_run.warnings += catalog.warn_about_lost_signing_key(backups)
 
 
-def _list_connectors(client: MqttClient) -> Object:
-    """Return the manifest's key with the connectors' names; empty if they are unknown."""
+def _list_connectors(client: MqttClient) -> tuple[str, ...] | None:
+    """Return the connectors' names; None if they are unknown."""
     with contextlib.suppress(PcError):
         if has_message_storage(client.profile):
-            return {
-                "connectors": list(map(sanitize_line, client.list_connector_names()[:MAX_NAMED_CONNECTORS]))
-            }
-    return {}
+            return tuple(map(sanitize_line, client.list_connector_names()[:MAX_NAMED_CONNECTORS]))
+    return None
 
 
 def write_marker(client: KeyValueClient, pods: list[str], backup_id: str, previous_id: str) -> bool:
@@ -194,20 +197,15 @@ def write_marker(client: KeyValueClient, pods: list[str], backup_id: str, previo
     return is_found
 
 
-def _read_volume_sizes_by_ordinal(previous_manifest: Object, ordinals: range) -> dict[int, int]:
+def _read_volume_sizes_by_ordinal(previous_manifest: Manifest, ordinals: range) -> dict[int, int]:
     """Return the size in bytes of each member's volume in an earlier backup, by ordinal.
 
     If the members are replicas of each other, the one stored volume gives the size for all members. Otherwise
     a member whose volume was not backed up is left out.
     """
-    if manifests.restores_every_member(previous_manifest) and not manifests.has_all_volumes(
-        previous_manifest
-    ):
-        return dict.fromkeys(ordinals, manifests.compute_total_bytes(previous_manifest))
-    return {
-        volume["source"]["ordinal"]: volume["bytes"]
-        for volume in manifests.list_member_volumes(previous_manifest)
-    }
+    if previous_manifest.restores_every_member and not previous_manifest.has_all_volumes:
+        return dict.fromkeys(ordinals, previous_manifest.total_bytes)
+    return {volume.source.ordinal: volume.bytes for volume in previous_manifest.member_volumes}
 
 
 def build_backup_run(
@@ -225,7 +223,7 @@ def build_backup_run(
     clock_offset = ctx.kube.clock_offset_seconds()
     backup_id = generate_backup_id(time.time() + clock_offset)
     pod_spec = require_statefulset(ctx.kube, ctx.namespace, ctx.name)["spec"]["template"]["spec"]
-    mover = build_data_mover_config(ctx, manifests.build_backup_labels(ctx.name, backup_id), pod_spec)
+    mover = build_data_mover_config(ctx, build_backup_labels(ctx.name, backup_id), pod_spec)
     observer = create_observer(ctx, records_installs=not ctx.check_mode)
     if options.difference:  # the check of a copy may have found what no routine comparison looks for
         observer = replace(observer, content=COMPARE_FULL)
@@ -294,7 +292,7 @@ def build_check_mode_result(backup_run: BackupRun, main_member: Member) -> Objec
         "summary": f"The backup would copy {format_member_list([each.member.ordinal for each in volumes])}.",
         "grade": max(plan.GRADE_BY_SOURCE[each.source] for each in volumes),
         "members": sorted(planned.volumes),
-        "shards": shards,
+        "shards": to_json_value(shards),
         "concerns": [
             warning.to_dict("code", "message")
             for warning in (*warnings, *gaps.warn_about_uncovered_shards(shards))
@@ -331,32 +329,35 @@ def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_
         backup_run.log(f"warning: {warning.code}: {warning.message}")
     removed, concerns = retention_run.apply_retention(backup_run, backup_run.options.retention, manifest)
     concerns = [*_warn_about_settings(backup_run), *dict.fromkeys(backup_run.warnings), *warnings, *concerns]
-    copied_ordinals = [volume["source"]["ordinal"] for volume in manifests.list_member_volumes(manifest)]
-    sources = format_member_list([volume["source"]["ordinal"] for volume in manifests.list_volumes(manifest)])
+    copied_ordinals = [volume.source.ordinal for volume in manifest.member_volumes]
+    sources = format_member_list([volume.source.ordinal for volume in manifest.volumes])
     result = {
         "changed": True,
         "state": "done",
         **base_result,
         "summary": (
-            f"Created backup {manifest['id']} of {sources} with verification"
-            f" level {manifest['level']} ({manifests.VERIFICATION_LEVELS[manifest['level']]})."
+            f"Created backup {manifest.id} of {sources} with verification"
+            f" level {manifest.level} ({manifests.VERIFICATION_LEVELS[manifest.level]})."
             f" The backup is stored in {manifests.describe_destination(manifest)}."
             + (f" Deleted the expired {catalog.format_backup_ids(removed)}." if removed else "")
         ),
-        **{key: manifest[key] for key in ("id", "level", "grade", "fence")},
+        "id": manifest.id,
+        "level": manifest.level,
+        "grade": manifest.grade,
+        "fence": manifest.fence,
         "members": sorted(copied_ordinals),
-        "complete": manifests.restores_every_member(manifest),
-        "shards": manifest.get("shards", coverage.summarize_shard_coverage((), (), ())),
-        "bytes": manifests.compute_total_bytes(manifest),
-        "files": manifests.count_files(manifest),
+        "complete": manifest.restores_every_member,
+        "shards": to_json_value(manifest.shards if manifest.has_all_volumes else ShardSummary((), ())),
+        "bytes": manifest.total_bytes,
+        "files": manifest.file_count,
         "seconds": {**backup_run.step_seconds, "whole": round(time.monotonic() - start, 1)},
         "removed": removed,
         "concerns": [concern.to_dict("code", "message") for concern in concerns],
     }
-    if "broker_failed" in manifest and not backup_run.options.difference:
+    if manifest.broker_failed and not backup_run.options.difference:
         text = (
-            f"Backup {manifest['id']} has the members' data, but no MQTT messages, so it satisfies no age"
-            f" limit. The broker's volume could not be copied: {sanitize_line(manifest['broker_omitted'])}"
+            f"Backup {manifest.id} has the members' data, but no MQTT messages, so it satisfies no age"
+            f" limit. The broker's volume could not be copied: {sanitize_line(manifest.broker_omitted or '')}"
         )
         hint = "Remove that obstacle, and run the playbook again."
         raise Refused("messages_not_covered", text, hint, _describe_stored_backup(result))

@@ -17,7 +17,6 @@ from ..cluster.model import Member, Reason
 from ..cluster.observe import COMPARE_OFF
 from ..copies import commit_index, verification
 from ..copies.job_runner import JobRunner
-from ..copies.mover_output import HashedFile
 from ..copies.verification import VolumeCopyVerifier
 from ..errors import PcError, Refused, end_sentence, raise_first
 from ..k8s.client import Kube
@@ -28,19 +27,25 @@ from ..k8s.quantities import parse_quantity
 from ..k8s.storage.snapshots import VolumeSnapshotClient
 from ..k8s.storage.volume_specs import ReadySnapshot, build_pvc
 from ..operation.steps import PVC_KIND
+from ..records.formats import to_json_value
+from ..records.manifest import Manifest, Marker, RaftGroup, RecordSummary, SourceCluster
+from ..records.names import BackupRef
+from ..records.signed_manifest import SigningKeys
+from ..records.volumes import HashedFile, Location, OpenedGroup, SourcePvc, Volume
 from ..server.calls import KeyValueClient
 from ..server.content import RecordLists, build_record_digest, count_records
 from ..server.metrics import RaftGroupView
 from ..server.shards import has_message_storage
+from ..untrusted import read_record
 from ..version import COLLECTION_VERSION
 from ..volumes import model
 from ..volumes.member_pvcs import is_guard_requested
 from ..volumes.observe import StorageObserver
 from ..volumes.shared_disks import check_copies_fit
 from ..wait import Waiter
-from . import manifests, plan
+from . import plan
 from .cold import ColdBackupScaler, StoppedMemberLagMonitor
-from .manifests import BackupRef, CopySource, SigningKeys
+from .manifests import CopySource
 from .methods import METHODS, BackupMethod
 from .plan import BackupOptions
 from .source_member import MissingRecordChecker, ObservationWithHealth, RaftMonitor
@@ -89,7 +94,7 @@ class BackupRun:
     )
     name_suffix: str = ""  # appended to object names; differs between the volumes of one backup
     affinity: Object = field(default_factory=dict)  # of the pods that store and verify the copies
-    record_summary: Object | None = None  # the manifest's digest of the records in the verified copy
+    record_summary: RecordSummary | None = None  # of the verified copy
     has_differing_members: bool = False  # when the preconditions were checked
     warnings: list[Reason] = field(default_factory=list)
     step_seconds: dict[str, float] = field(default_factory=dict)  # how long each step took
@@ -183,7 +188,7 @@ class BackupRun:
 
     def store_copy(
         self, source: CopySource, previous_bytes: int | None
-    ) -> tuple[Object, tuple[HashedFile, ...]]:
+    ) -> tuple[dict[str, Location], tuple[HashedFile, ...]]:
         """Store a volume copy with the configured backup method, and check that its size is plausible.
 
         Return the backup manifest's ``data`` entry, which maps the method's name to the storage location, and
@@ -204,7 +209,7 @@ class BackupRun:
         return {self.options.method: location}, files
 
     def read_back_stored_files(
-        self, source_pvc: Object, locations: Object, source_files: t.Sequence[HashedFile]
+        self, source_pvc: SourcePvc, locations: t.Mapping[str, Location], source_files: t.Sequence[HashedFile]
     ) -> tuple[HashedFile, ...]:
         """Restore the stored copy into a temporary PVC, and return the restored files with their hashes.
 
@@ -213,7 +218,9 @@ class BackupRun:
         :raises Refused: the files could fill a disk that the members use.
         """
         storage = StorageObserver(self.kube, self.store.namespace, self.store.name).observe()
-        raise_first(check_copies_fit(storage, source_pvc["class"], [sum(file.size for file in source_files)]))
+        raise_first(
+            check_copies_fit(storage, source_pvc.class_name, [sum(file.size for file in source_files)])
+        )
         location = locations[self.options.method]
         snapshot = self.method.prepare_pvc_data_source(self.runner, self.ref, location)
         pvc = self.create_temporary_pvc("proof", source_pvc, snapshot)
@@ -224,7 +231,7 @@ class BackupRun:
         return files
 
     def create_temporary_pvc(
-        self, part: str, source_pvc: Object, snapshot: str = "", min_bytes: int = 0
+        self, part: str, source_pvc: SourcePvc, snapshot: str = "", min_bytes: int = 0
     ) -> str:
         """Create a temporary PVC with the settings of ``source_pvc``, and return its name.
 
@@ -232,7 +239,9 @@ class BackupRun:
         :param min_bytes: the smallest size that the snapshot can be restored to.
         """
         name = self.ref.object_name(part)
-        settings = {**source_pvc, "size": max(source_pvc["size"], str(min_bytes), key=parse_quantity)}
+        settings = to_json_value(
+            replace(source_pvc, size=max(source_pvc.size, str(min_bytes), key=parse_quantity))
+        )
         pvc = build_pvc(self.ref.namespace, name, self.ref.labels, settings, snapshot)
         verification.create_object_when_quota_allows(
             self.kube, pvc, verification.QUOTA_WAIT_SECONDS, self.waiter
@@ -247,7 +256,7 @@ class BackupRun:
 
     def verify_copy_with_test_server(
         self, pvc: str, copy_context: CopyContext, statefulset: Object
-    ) -> Object | None:
+    ) -> dict[str, OpenedGroup] | None:
         """Start a test server on the copy and return its raft state, or None if its pod could not run.
 
         :raises Refused: the copy is missing committed data, or the server cannot open it.
@@ -344,16 +353,12 @@ def build_manifest(
     backup_run: BackupRun,
     statefulset: Object,
     copy_context: CopyContext,
-    files: tuple[HashedFile, ...],
-    volume_fields: Object,
-) -> Object:
-    """Return the backup manifest for a single volume (schema 1), including its verification level.
-
-    :param volume_fields: the copy's storage location, its source PVC, and the raft state found in it.
-    """
+    volume: Volume,
+) -> Manifest:
+    """Return the backup manifest for a single volume, including its verification level."""
     options = backup_run.options
     level = 0
-    if volume_fields["opened"]:
+    if volume.opened:
         level = 2
     elif backup_run.options.should_verify or not backup_run.method.STORES_SEPARATE_COPY:
         level = 1
@@ -361,27 +366,26 @@ def build_manifest(
         level = min(level, 1)
 
     now = time.gmtime(time.time() + backup_run.clock_offset_seconds)
-    return {
-        "schema": manifests.SCHEMA_ONE_VOLUME,
-        "id": backup_run.id,
-        "created": time.strftime("%Y-%m-%dT%H:%M:%SZ", now),
-        "grade": options.consistency_grade,
-        "method": options.method,
-        "level": level,
-        "tools": {"collection": COLLECTION_VERSION, **backup_run.runner.mover.images},
-        "cluster": _describe_cluster(backup_run, statefulset, copy_context),
-        "groups": commit_index.describe_raft_groups(*copy_context.state_before),
-        "after": commit_index.describe_raft_groups(*copy_context.state_after),
-        "fence": copy_context.start_commit_indexes,
-        "canary": {"key": plan.BACKUP_MARKER_KEY, "value": backup_run.id},
-        **manifests.build_manifest_file_fields(files),
-        "objects": _export_cluster_objects(backup_run, statefulset),
-        "content": backup_run.record_summary,
-        **volume_fields,
-    }
+    return Manifest(
+        **vars(replace(volume, grade=options.consistency_grade)),
+        id=backup_run.id,
+        created=time.strftime("%Y-%m-%dT%H:%M:%SZ", now),
+        method=options.method,
+        level=level,
+        tools={"collection": COLLECTION_VERSION, **backup_run.runner.mover.images},
+        cluster=_describe_cluster(backup_run, statefulset, copy_context),
+        groups=read_record(
+            dict[str, RaftGroup], commit_index.describe_raft_groups(*copy_context.state_before)
+        ),
+        after=read_record(dict[str, RaftGroup], commit_index.describe_raft_groups(*copy_context.state_after)),
+        fence=copy_context.start_commit_indexes,
+        canary=Marker(plan.BACKUP_MARKER_KEY, backup_run.id),
+        objects=_export_cluster_objects(backup_run, statefulset),
+        content=backup_run.record_summary,
+    )
 
 
-def _describe_cluster(backup_run: BackupRun, statefulset: Object, copy_context: CopyContext) -> Object:
+def _describe_cluster(backup_run: BackupRun, statefulset: Object, copy_context: CopyContext) -> SourceCluster:
     kube = backup_run.kube
     namespace = backup_run.store.namespace
     name = backup_run.store.name
@@ -394,21 +398,21 @@ def _describe_cluster(backup_run: BackupRun, statefulset: Object, copy_context: 
 
     observation, _health = copy_context.state_before
     sts = observation.sts
-    return {
-        "kubernetes": kube.read_server_version().get("gitVersion", ""),
-        "uid": cluster_uid,
-        "namespace": namespace,
-        "namespace_uid": namespace_uid,
-        "name": name,
-        "profile": backup_run.raft_monitor.observer.profile.name,
-        "set_uid": statefulset["metadata"]["uid"],
-        "pvc_uids": [member.pvc.uid for member in observation.members if member.pvc],
-        "guarded": is_guard_requested(statefulset, kube.list_objects(PVC_KIND, namespace).items),
-        "revision": sts.update_revision if sts else "",
-        "image": sts.image if sts else "",
-        "image_id": get_container_status(pod or {}, container_name).get("imageID", ""),
-        "replicas": statefulset["spec"]["replicas"],
-    }
+    return SourceCluster(
+        kubernetes=kube.read_server_version().get("gitVersion", ""),
+        uid=cluster_uid,
+        namespace=namespace,
+        namespace_uid=namespace_uid,
+        name=name,
+        profile=backup_run.raft_monitor.observer.profile.name,
+        set_uid=statefulset["metadata"]["uid"],
+        pvc_uids=tuple(member.pvc.uid for member in observation.members if member.pvc),
+        guarded=is_guard_requested(statefulset, kube.list_objects(PVC_KIND, namespace).items),
+        revision=sts.update_revision if sts else "",
+        image=sts.image if sts else "",
+        image_id=get_container_status(pod or {}, container_name).get("imageID", ""),
+        replicas=statefulset["spec"]["replicas"],
+    )
 
 
 def _export_cluster_objects(backup_run: BackupRun, statefulset: Object) -> list[Object]:

@@ -16,19 +16,25 @@ from ..cluster import names
 from ..copies.job_runner import JobRunner
 from ..errors import BadInput, Conflict, PcError, Refused
 from ..k8s.client import Kube
-from . import catalog, key_files, manifests
-from .manifests import (
+from ..records.journal import get_backup_id_of_unfinished_restore
+from ..records.names import (
+    BACKUP_ID_PATTERN,
     BACKUP_LABEL,
-    RESTORE_TEST_FILE,
-    STATE_COMPLETE,
-    STATE_LABEL,
-    STATE_UNFINISHED,
     STATEFULSET_LABEL,
     BackupRef,
-    Signature,
-    SigningKeys,
-    StoredBackup,
+    build_backup_labels,
+    build_object_name,
+    parse_object_name_suffix,
 )
+from ..records.signed_manifest import (
+    MAX_MANIFEST_BYTES,
+    SignedManifest,
+    SigningKeys,
+    read_restore_test_time,
+)
+from ..records.volumes import Location
+from . import catalog, key_files, manifests
+from .manifests import RESTORE_TEST_FILE, STATE_COMPLETE, STATE_LABEL, STATE_UNFINISHED, StoredBackup
 from .methods import METHODS
 from .protected_objects import KINDS_IN_DELETION_ORDER, ProtectedObjects
 
@@ -87,7 +93,7 @@ class BackupStore:
         """
         if not keys or not isinstance(keys[0], key_files.LegacyKey):
             return
-        if all(manifests.find_signature_problem(each.manifest, each.signature, keys) for each in backups):
+        if not any(each.stored.is_signed_by(keys) for each in backups):
             self.read_signing_keys(path)
 
     def _read_keys(self, path: str | None) -> tuple[SigningKeys | None, PcError | None]:
@@ -157,14 +163,14 @@ class BackupStore:
 
         :param runner: reads a repository. A backup in any other repository keeps its recorded state.
         """
-        locations_by_method: dict[str, dict[str, Object]] = {name: {} for name in METHODS}
+        locations_by_method: dict[str, dict[str, Location]] = {name: {} for name in METHODS}
         for backup in backups:
-            if backup.found_in == "repository":  # the listing that found it has shown its data too
+            # The listing that has found a backup in a repository has shown its data too.
+            if backup.found_in == "repository" or not backup.is_readable:
                 continue
-            for index, volume in enumerate(manifests.list_volumes(backup.manifest)):
-                method, location = manifests.read_storage_location(volume)
-                if method in locations_by_method:
-                    locations_by_method[method][f"{backup.id}/{index}"] = location
+            for index, volume in enumerate(backup.manifest.volumes):
+                if volume.storage_method in locations_by_method:
+                    locations_by_method[volume.storage_method][f"{backup.id}/{index}"] = volume.location
 
         is_lost: dict[str, bool] = {}
         ref = BackupRef(self.namespace, self.name, "")
@@ -180,7 +186,7 @@ class BackupStore:
 
     def _patch_files(self, backup_id: str, files: Object) -> bool:
         """Change entries of the backup's ConfigMap. Return False if there is no such ConfigMap."""
-        name = manifests.build_object_name(self.name, backup_id)
+        name = build_object_name(self.name, backup_id)
         if configmap := self.kube.get("ConfigMap", name, self.namespace):
             patch = {"metadata": {"uid": configmap["metadata"]["uid"]}, "data": files}
             self.kube.merge_patch("ConfigMap", self.namespace, name, patch)
@@ -198,38 +204,34 @@ class BackupStore:
         backups = []
         for configmap in configmaps:
             name = configmap["metadata"]["name"]
-            suffix = manifests.parse_object_name_suffix(self.name, name)
+            suffix = parse_object_name_suffix(self.name, name)
             if suffix is None:
                 continue
 
-            backup_id = manifests.BACKUP_ID_PATTERN.findall(name)[-1]
+            backup_id = BACKUP_ID_PATTERN.findall(name)[-1]
             files = configmap.get("data") or {}
             backups.append(manifests.parse_stored_backup(files, backup_id, "cluster", finished=not suffix))
         # Of two entries with the same ID, callers use the last.
         return sorted(backups, key=lambda stored: stored.is_finished)
 
-    def write_manifest(self, manifest: Object, signature: Signature, finished: bool) -> str:
+    def write_manifest(self, signed: SignedManifest, finished: bool) -> str:
         """Write a manifest to a ConfigMap and return the ConfigMap's name.
 
         :param finished: False writes a temporary ConfigMap under another name, for the Jobs that store the
             manifest.
         :raises Refused: the manifest is too large for a ConfigMap.
         """
-        backup_id = manifest["id"]
-        files = manifests.serialize_manifest(manifest, signature)
+        backup_id, files = signed.header.id, signed.files
         size_bytes = sum(map(len, files.values()))
-        if size_bytes > manifests.MAX_MANIFEST_BYTES:
-            text = (
-                "The backup manifest is too large for a ConfigMap: it lists"
-                f" {manifests.count_files(manifest)} files and takes {size_bytes} bytes."
-            )
+        if size_bytes > MAX_MANIFEST_BYTES:
+            text = f"The backup manifest is too large for a ConfigMap: it takes {size_bytes} bytes."
             raise Refused("manifest_too_large", text)
 
-        name = manifests.build_object_name(
+        name = build_object_name(
             self.name, backup_id, "" if finished else manifests.UNFINISHED_MANIFEST_SUFFIX
         )
         labels = {
-            **manifests.build_backup_labels(self.name, backup_id),
+            **build_backup_labels(self.name, backup_id),
             STATE_LABEL: STATE_COMPLETE if finished else STATE_UNFINISHED,
         }
         metadata = {"name": name, "namespace": self.namespace, "labels": labels}
@@ -249,9 +251,7 @@ class BackupStore:
         """Return at most one entry, which has only the last restore test record of a deleted backup."""
         configmap = self.kube.get("ConfigMap", f"{self.name}-restore-test", self.namespace) or {}
         files = configmap.get("data") or {}
-        backup = StoredBackup(
-            files.get("backup", ""), "", {}, Signature("", ""), problem_code="backup_missing"
-        )
+        backup = StoredBackup(files.get("backup", ""), "", SignedManifest())
         return [replace(backup, restore_test_record=files.get(RESTORE_TEST_FILE, ""))] if files else []
 
     def _keep_restore_test(self, backup_id: str, record: str) -> None:
@@ -310,22 +310,20 @@ class BackupStore:
             "ConfigMap", names.get_restore_journal_config_map_name(self.name), self.namespace
         )
         texts = [
-            names.get_backup_id_of_unfinished_restore(journal),
+            get_backup_id_of_unfinished_restore(journal),
             *(pvc["metadata"]["name"] for pvc in pvcs),
         ]
-        return set(manifests.BACKUP_ID_PATTERN.findall(" ".join(texts)))
+        return set(BACKUP_ID_PATTERN.findall(" ".join(texts)))
 
     def delete_manifest(self, backup_id: str, keys: SigningKeys | None) -> None:
         """Delete the backup's ConfigMap, if it exists. The record of a passed restore test is kept."""
-        configmap = self.kube.get(
-            "ConfigMap", manifests.build_object_name(self.name, backup_id), self.namespace
-        )
+        configmap = self.kube.get("ConfigMap", build_object_name(self.name, backup_id), self.namespace)
         if configmap is None:
             return
         record = (configmap.get("data") or {}).get(RESTORE_TEST_FILE, "")
-        tested_at = manifests.read_restore_test_time(record, backup_id, keys)
+        tested_at = read_restore_test_time(record, backup_id, keys)
         if tested_at and all(
-            manifests.read_restore_test_time(kept.restore_test_record, kept.id, keys) < tested_at
+            read_restore_test_time(kept.restore_test_record, kept.id, keys) < tested_at
             for kept in self.list_deleted_tested_backups()
         ):
             self._keep_restore_test(backup_id, record)

@@ -15,6 +15,7 @@ import base64
 import hashlib
 import secrets
 import typing as t
+from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster.model import Reason
@@ -24,11 +25,11 @@ from ..definition import admin_credentials
 from ..errors import PcError, Refused, Unreachable, end_sentence
 from ..k8s.http.pod_request import PodRequest, PortForwardUnavailable
 from ..reasons import get_rule
+from ..records.manifest import Manifest, StoredSecrets
+from ..records.names import BackupRef
 from ..server.profiles import Profile
-from ..untrusted import is_dict_with_value_types
 from ..wait import describe_wait
 from . import manifests
-from .manifests import BackupRef
 from .restic_manifests import generate_read_only_job_prefix
 from .restic_tags import DATA_TAG, build_tags
 
@@ -56,11 +57,11 @@ class SecretsUnavailable(Exception):
 
 
 def add_secrets_to_backup(
-    runner: JobRunner, ref: BackupRef, manifest: Object, statefulset: Object, profile: Profile
-) -> list[Reason]:
-    """Store the Secrets that the members and the broker use, and record that in the manifest.
+    runner: JobRunner, ref: BackupRef, manifest: Manifest, statefulset: Object, profile: Profile
+) -> tuple[Manifest, list[Reason]]:
+    """Store the Secrets that the members and the broker use.
 
-    Return the warnings. A Secret that cannot be stored does not block the backup of the data.
+    Return the manifest that records this, and the warnings. A missing Secret does not block the backup.
     """
     broker = manifests.read_broker_settings(manifest)
     wanted = {
@@ -75,13 +76,17 @@ def add_secrets_to_backup(
             elif name:
                 problems.append(f"Secret {name} does not exist.")
         if names:
-            manifest["secrets"] = {"snapshot": _store(runner, ref, names), "kinds": sorted(names)}
+            manifest = replace(
+                manifest, secrets=StoredSecrets(_store(runner, ref, names), tuple(sorted(names)))
+            )
             runner.log(f"stored these Secrets in the repository: {', '.join(names.values())}")
     except PcError as error:
         if get_rule(error.reason).control_lost:
             raise
         problems.append(end_sentence(str(error)))
-    return [Reason("secrets_omitted", f"The backup lacks a Secret: {problem}") for problem in problems]
+    return manifest, [
+        Reason("secrets_omitted", f"The backup lacks a Secret: {problem}") for problem in problems
+    ]
 
 
 def _store(runner: JobRunner, ref: BackupRef, names: t.Mapping[str, str]) -> str:
@@ -103,16 +108,13 @@ def _store(runner: JobRunner, ref: BackupRef, names: t.Mapping[str, str]) -> str
     return mover_output.validate_snapshot_id(summary.get("snapshot_id"))
 
 
-def list_stored_kinds(manifest: Object) -> list[str]:
+def list_stored_kinds(manifest: Manifest) -> list[str]:
     """Return the kinds of Secrets that a backup has."""
-    entry = manifest.get("secrets")
-    if not is_dict_with_value_types(entry, {"snapshot": str, "kinds": list}):
-        return []
-    return [kind for kind in KEYS_BY_KIND if kind in entry["kinds"]]
+    return [kind for kind in KEYS_BY_KIND if manifest.secrets and kind in manifest.secrets.kinds]
 
 
 def read_secrets(
-    runner: JobRunner, ref: BackupRef, manifest: Object, kinds: t.Iterable[str]
+    runner: JobRunner, ref: BackupRef, manifest: Manifest, kinds: t.Iterable[str]
 ) -> dict[str, SecretData]:
     """Return the data of the backup's Secrets, by kind. A value that is missing or too large is left out.
 
@@ -127,7 +129,7 @@ def read_secrets(
             found[kind] = {key: base64.b64encode(value).decode() for key, value in values.items() if value}
 
     try:
-        snapshot_id = mover_output.validate_snapshot_id(manifest["secrets"]["snapshot"])
+        snapshot_id = mover_output.validate_snapshot_id(manifest.secrets.snapshot if manifest.secrets else "")
         task = _build_serving_task(f"{generate_read_only_job_prefix(ref)}-secrets", snapshot_id, password)
         runner.run_or_raise(task, use_pod=download_all)
     except Refused as error:

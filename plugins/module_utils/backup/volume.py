@@ -11,13 +11,21 @@ from ..aliases import Object
 from ..cluster.model import Member, Pvc
 from ..copies import verification
 from ..copies.job_runner import MOUNT_REJECTED_PATTERN
-from ..copies.mover_output import HashedFile
 from ..errors import Refused, raise_first
 from ..k8s.client import require_statefulset
 from ..k8s.lookups import try_read_volume
 from ..k8s.storage import locations
+from ..records.volumes import (
+    HashedFile,
+    Location,
+    OpenedGroup,
+    SourcePvc,
+    Volume,
+    build_volume,
+    list_file_differences,
+)
 from ..volumes.observe import StorageObserver
-from . import manifests, plan
+from . import plan
 from .manifests import CopySource
 from .steps import BackupRun, CopyContext
 
@@ -43,10 +51,10 @@ class VolumeCopy:
     previous_bytes: int | None  # this member's size in the newest verified backup
     is_main: bool = True  # a restore can fall back on the main copy, so a defect in it fails the backup
     is_caught_up: bool = True
-    source_pvc: Object = field(default_factory=dict)
-    storage_location: Object = field(default_factory=dict)  # empty until the copy is stored
+    source_pvc: SourcePvc = field(init=False, repr=False, compare=False)  # set when the copy is stored
+    storage_location: dict[str, Location] = field(default_factory=dict)  # empty until the copy is stored
     files: tuple[HashedFile, ...] = ()
-    raft_state: Object | None = None  # what the server found in the copy; None if it did not open the copy
+    raft_state: dict[str, OpenedGroup] | None = None  # None if no server has opened the copy
     unusable_reason: str = ""  # why a restore must not use the copy
     _files_before: tuple[HashedFile, ...] = ()  # of a live copy: what the volume had before restic started
     _snapshot_name: str = ""
@@ -141,9 +149,10 @@ class VolumeCopy:
             for part in ("source", "proof"):
                 run.delete_temporary_pvc(run.ref.object_name(part))
 
-    def to_manifest(self) -> Object:
-        """Return this volume's backup manifest fields: storage location, source PVC and raft state."""
-        return {"data": self.storage_location, "source": self.source_pvc, "opened": self.raft_state}
+    def describe(self) -> Volume:
+        """Return the manifest's description of the stored copy."""
+        grade = plan.GRADE_BY_SOURCE[self.source]
+        return build_volume(self.source_pvc, self.storage_location, self.files, self.raft_state, grade)
 
     def _find_pvc(self) -> Pvc:
         store = self.run.store
@@ -227,9 +236,7 @@ class VolumeCopy:
             restored_files = self.run.read_back_stored_files(
                 self.source_pvc, self.storage_location, self.files
             )
-            differences = manifests.list_file_differences(
-                {"files": manifests.build_manifest_file_entries(self.files)}, restored_files
-            )
+            differences = list_file_differences(self.files, restored_files)
             if differences:
                 text = (
                     f"The data read back from the repository differs from what was stored: {differences[0]}."

@@ -12,6 +12,7 @@ from ..context import ModuleContext
 from ..errors import Refused
 from ..operation.clients import broker_pod
 from ..operation.pod_termination import wait_until_pods_are_gone
+from ..records.names import list_possible_broker_names
 from ..server import shards
 from ..server.shard_calls import read_shards
 from ..server.shards import RegisteredBroker
@@ -25,7 +26,7 @@ from .runtime import lifecycle
 def find_objects(ctx: ModuleContext) -> list[Object]:
     """Return the managed broker's objects in the order of deletion. Its Secrets are never deleted."""
     objects = []
-    for name in broker_names.list_possible_names(ctx.name):
+    for name in list_possible_broker_names(ctx.name):
         services = [("Service", each) for each in broker_service.list_service_names(name)]
         kinds = [("StatefulSet", name), *services, ("NetworkPolicy", name)]
         for kind, object_name in (*kinds, ("Service", f"{name}-headless"), ("ConfigMap", name)):
@@ -38,7 +39,7 @@ def find_objects(ctx: ModuleContext) -> list[Object]:
 def find_pvcs(ctx: ModuleContext) -> list[Object]:
     """Return the managed broker's PVC, if it exists."""
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
-    names = [broker.name] if broker else broker_names.list_possible_names(ctx.name)
+    names = [broker.name] if broker else list_possible_broker_names(ctx.name)
     pvcs = ctx.kube.list_objects(
         "PersistentVolumeClaim", ctx.namespace, "" if broker else f"{BROKER_LABEL}={ctx.name}"
     )

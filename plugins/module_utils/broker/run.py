@@ -19,6 +19,7 @@ from ..k8s.option_validation import validate_resources
 from ..migrate.layout_1 import is_broker_restart_needed
 from ..nodes import power_off
 from ..operation.lock import ClusterLock, raise_if_restore_unfinished
+from ..records.names import list_possible_broker_names
 from ..server.pod_scripts import LOST_WRITES, get_scripts
 from ..server.retention import DEFAULT_SECONDS
 from . import findings, plan, removal
@@ -107,7 +108,7 @@ def _is_repair(ctx: ModuleContext) -> bool:
 
 def _choose_name(ctx: ModuleContext, members: Members) -> str:
     """Return the name under which a broker of this cluster has registered, or else a new broker's name."""
-    names = broker_names.list_possible_names(ctx.name)
+    names = list_possible_broker_names(ctx.name)
     pods = {broker.address.partition(".")[0] for broker in members.mqtt.list_brokers()}
     return next((name for name in names if broker_names.get_pod_name(name) in pods), names[0])
 

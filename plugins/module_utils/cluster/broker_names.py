@@ -7,11 +7,10 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..untrusted import is_dict_with_value_types
+from ..records.names import BROKER_ID, DEFAULT_BROKER_NAME
 from .names import KEY_PREFIX, format_pvc_name
 
-BROKER_ID = 101  # also the pod's ordinal; lower ids are reserved for members
-CONTAINER = DEFAULT_NAME = "broker"
+CONTAINER = DEFAULT_BROKER_NAME
 CONFIG_FILE = "server.toml"
 # In the ConfigMap while the broker may start on an empty volume. Withdrawing a file restarts nothing.
 PERMIT_FILE = "allow-empty-volume"
@@ -44,24 +43,6 @@ class BrokerSettings(t.NamedTuple):
     service_type: str = "ClusterIP"
     policy: t.Mapping[str, list[Object]] = {}  # the NetworkPolicy's ``ingress``, which users may edit
     service: Object = {}  # see ``broker_service``; empty if unknown. A manifest stores this field separately.
-
-
-def are_valid_settings(fields: t.Any, cluster_name: str) -> bool:
-    """Return whether untrusted data has the fields of ``BrokerSettings`` for this cluster."""
-    types = {**dict.fromkeys(BrokerSettings._fields, str), "resources": dict, "policy": dict}
-    del types["service"]
-    return (
-        is_dict_with_value_types(fields, types)
-        and fields.keys() == types.keys()
-        and fields["name"] in list_possible_names(cluster_name)
-    )
-
-
-def list_possible_names(cluster_name: str) -> list[str]:
-    """Return the name of a new broker, and then the name of an adopted one if that differs."""
-    if cluster_name == "placement-center":
-        return [DEFAULT_NAME]
-    return [f"{cluster_name[:45]}-{DEFAULT_NAME}", DEFAULT_NAME]
 
 
 def get_pod_name(name: str) -> str:

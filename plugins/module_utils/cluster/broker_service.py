@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from ..aliases import Object
 from ..records.annotations import NodePorts
-from ..untrusted import is_dict_with_value_types, try_parse_record
+from ..untrusted import try_parse_record
 from .names import KEY_PREFIX
 
 METADATA_FIELDS = ("annotations", "labels")  # both can select a private load balancer
@@ -87,13 +87,3 @@ def replace_fields(service: Object, service_type: str, fields: Object) -> Object
         "metadata": merge(service["metadata"], METADATA_FIELDS),
         "spec": merge(service["spec"], SPEC_FIELDS) | {"type": service_type},
     }
-
-
-def are_valid_fields(fields: object) -> bool:
-    """Return whether untrusted data has the shape of the fields. The API server checks the values."""
-    if not is_dict_with_value_types(fields, {"ports": list, **dict.fromkeys(METADATA_FIELDS, dict)}):
-        return False
-    internal = fields.get(INTERNAL_PORTS, [])
-    return isinstance(internal, list) and all(
-        is_dict_with_value_types(port, {"port": int}) for port in (*fields["ports"], *internal)
-    )

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from ..aliases import Object
 from ..k8s.client import Kube
 from ..k8s.objects import get_container_status
+from ..records.names import list_possible_broker_names
 from ..server.pod_scripts import (
     EMPTY_VOLUME_EXIT_CODE,
     LOAD_SUBSCRIPTIONS,
@@ -149,7 +150,7 @@ def read_pvc(kube: Kube, namespace: str, name: str) -> Object | None:
 
 def find_managed_broker(kube: Kube, namespace: str, cluster_name: str) -> Broker | None:
     """Return the cluster's managed broker, or None if it has none."""
-    for name in broker_names.list_possible_names(cluster_name):
+    for name in list_possible_broker_names(cluster_name):
         broker = read_broker(kube, namespace, name)
         if broker and is_managed(broker.statefulset, cluster_name):
             return broker
@@ -158,7 +159,7 @@ def find_managed_broker(kube: Kube, namespace: str, cluster_name: str) -> Broker
 
 def find_name_of_lost_broker(kube: Kube, namespace: str, cluster_name: str) -> str:
     """Return a managed broker's name from its objects other than the StatefulSet; empty if none is left."""
-    for name in broker_names.list_possible_names(cluster_name):
+    for name in list_possible_broker_names(cluster_name):
         pvc = ("PersistentVolumeClaim", broker_names.get_pvc_name(name))
         for kind, object_name in (pvc, ("ConfigMap", name)):
             obj = kube.get(kind, object_name, namespace)

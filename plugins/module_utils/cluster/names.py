@@ -16,7 +16,10 @@ from ..aliases import Object
 from ..errors import Refused, raise_first
 from ..k8s.objects import get_annotations
 from ..records import formats
-from ..records.names import KEY_PREFIX
+from ..records.names import DEFAULT_PVC_TEMPLATE, KEY_PREFIX
+from ..records.names import RESTORE_LABEL as RESTORE_LABEL
+from ..records.names import format_pvc_name as format_pvc_name
+from ..records.names import get_restore_journal_config_map_name as get_restore_journal_config_map_name
 from ..records.state_annotations import (
     PHASE_DONE,
     UNREADABLE_REPLACEMENT,
@@ -25,7 +28,7 @@ from ..records.state_annotations import (
 )
 from ..server import profiles, versions
 from ..server.profiles import PROFILES, Profile
-from ..untrusted import parse_non_negative_int, read_json_record, try_parse_record
+from ..untrusted import parse_non_negative_int, try_parse_record
 
 (
     STAGED_ANNOTATION,
@@ -150,36 +153,6 @@ def _add_suffix_within_length(name: str, suffix: str, max_length: int) -> str:
     return name[: max_length - len(ending)] + ending
 
 
-JOURNAL_KEY = "journal.json"
-UNREADABLE_RESTORE = "(unknown: unreadable journal)"  # shown in place of a backup id
-
-
-def get_restore_journal_config_map_name(name: str) -> str:
-    """Return the name of the ConfigMap in which a restore saves its progress (the restore journal)."""
-    return f"{name}-restore"
-
-
-def get_backup_id_of_unfinished_restore(config_map: Object | None) -> str:
-    """Return the id of the backup that an unfinished restore is using, or an empty string if there is none.
-
-    Return ``UNREADABLE_RESTORE`` if the restore journal in the ConfigMap cannot be parsed, because that
-    restore may be unfinished.
-    """
-    if not config_map:
-        return ""
-    journal = read_json_record((config_map.get("data") or {}).get(JOURNAL_KEY), {"ended": str, "backup": str})
-    if journal is None:
-        return UNREADABLE_RESTORE
-    return "" if journal["ended"] else str(journal["backup"])
-
-
-def has_restore_stopped_members(config_map: Object) -> bool:
-    """Return False if the restore in this journal has only filled new volumes so far."""
-    journal = read_json_record((config_map.get("data") or {}).get(JOURNAL_KEY)) or {}
-    return journal.get("stopped") is not False
-
-
-DEFAULT_PVC_TEMPLATE = "data"
 MEMBER_CONTAINER = PROFILES["contract"].container_name  # the same in every profile
 
 
@@ -222,11 +195,6 @@ def list_pvc_deletion_triggers(statefulset: Object) -> tuple[str, ...]:
     policy = statefulset["spec"].get("persistentVolumeClaimRetentionPolicy") or {}
     triggers = {"whenDeleted": "deleted", "whenScaled": WHEN_SCALED_IN}
     return tuple(trigger for field, trigger in triggers.items() if policy.get(field) == "Delete")
-
-
-def format_pvc_name(name: str, ordinal: int, template: str = DEFAULT_PVC_TEMPLATE) -> str:
-    """Return the name of the PVC that StatefulSet ``name`` mounts in the pod with this ordinal."""
-    return f"{template}-{name}-{ordinal}"
 
 
 def parse_pvc_ordinal(pvc_name: str, name: str, template: str) -> int | None:
@@ -558,10 +526,6 @@ def detect_statefulset_profiles(statefulset: Object) -> dict[str, str]:
     if detected := profiles.detect_profile_from_container(container):
         declared["its container command"] = detected.name
     return declared
-
-
-# On every object that a restore creates, and on the volumes that it retains. The value is the backup id.
-RESTORE_LABEL = f"{KEY_PREFIX}restore"
 
 
 MONITORING_LABEL = f"{KEY_PREFIX}monitoring"  # on the monitoring objects; the value is the cluster's name

@@ -11,6 +11,8 @@ from ..cluster import content
 from ..cluster.model import Health, Member, Observation, Reason
 from ..cluster.raft import HealthLimits, get_leader_status_by_group, is_caught_up
 from ..reasons import get_rule
+from ..records.manifest import RecordSummary
+from ..records.volumes import OpenedGroup
 from ..server.content import RecordComparison, RecordDigest
 from ..server.metrics import RaftGroupView
 from ..server.profiles import SNAPSHOT_EMPTY, RaftSnapshotBehavior
@@ -357,17 +359,17 @@ def _list_raft_group_problems(
     return problems
 
 
-def summarize_raft_state_of_copy(copy_views: t.Mapping[str, RaftGroupView]) -> Object:
-    """Return the raft state of a verified copy, in the format of the backup manifest."""
-    groups = {}
-    for name, view in sorted(copy_views.items()):
-        groups[name] = {
-            "last_log": view.last_log,
-            "applied": view.applied,
-            "applied_term": view.applied_term,
-            "voters": _list_voter_sets(view),
-        }
-    return groups
+def summarize_raft_state_of_copy(copy_views: t.Mapping[str, RaftGroupView]) -> dict[str, OpenedGroup]:
+    """Return the raft state of a verified copy, for the backup manifest."""
+    return {
+        name: OpenedGroup(
+            last_log=view.last_log,
+            applied=view.applied,
+            applied_term=view.applied_term,
+            voters=_list_voter_sets(view),
+        )
+        for name, view in sorted(copy_views.items())
+    }
 
 
 def count_unapplied_entries(view: RaftGroupView, log_index: int) -> int:
@@ -377,14 +379,10 @@ def count_unapplied_entries(view: RaftGroupView, log_index: int) -> int:
 
 def summarize_records_in_copy(
     group: str, view: RaftGroupView, digest: RecordDigest, session_cutoff: int
-) -> Object:
+) -> RecordSummary:
     """Return the backup manifest's key ``content``, which counts the metadata records in a volume copy.
 
     :param session_cutoff: the digest omits the sessions that expire by this Unix time.
     """
-    return {
-        "group": group,
-        "unapplied": count_unapplied_entries(view, view.last_log or 0),
-        "records": digest,
-        "session_cutoff": session_cutoff,
-    }
+    records = {name: (count, hash_sum) for name, (count, hash_sum) in digest.items()}
+    return RecordSummary(group, count_unapplied_entries(view, view.last_log or 0), records, session_cutoff)

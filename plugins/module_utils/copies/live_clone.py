@@ -26,10 +26,10 @@ from ..errors import Refused
 from ..k8s.rbac import table
 from ..k8s.storage.locations import build_affinity_for_nodes
 from ..records.state_annotations import ReplacementRecord
+from ..records.volumes import HashedFile
 from . import jobs, live_files, verification
 from .job_names import shorten_job_name
 from .job_runner import MOUNT_REJECTED_PATTERN
-from .mover_output import HashedFile
 from .snapshot_clone import ClonedVolume, VolumeCopier
 
 TRANSFER_PORT = 8080

@@ -14,7 +14,7 @@ import typing as t
 
 from ..aliases import Log
 from ..errors import Refused
-from .mover_output import HashedFile
+from ..records.volumes import HashedFile
 
 T = t.TypeVar("T")
 MAX_ATTEMPTS = 4

@@ -6,24 +6,14 @@ from __future__ import annotations
 
 import re
 import typing as t
-from dataclasses import dataclass
 
 from ..aliases import Object
 from ..errors import Refused
 from ..reasons import get_rule
+from ..records.volumes import HashedFile
 from ..redact import format_safe_excerpt
 from ..untrusted import parse_json, parse_non_negative_int
 from .jobs import BACKOFF_LIMIT, DATA_MOUNT
-
-
-@dataclass(frozen=True)
-class HashedFile:
-    """A file on a volume, with the hash of its content."""
-
-    path: str
-    size: int
-    mode: str  # octal; empty if rclone did not report it
-    sha256: str
 
 
 class MoverFailure(t.NamedTuple):

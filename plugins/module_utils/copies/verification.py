@@ -27,6 +27,7 @@ from ..nodes import spread
 from ..operation.helper_pods import poll_pods
 from ..operation.pending_pods import choose_pending_timeout, explain_pending_pod
 from ..operation.pod_specs import disable_mesh_injection
+from ..records.volumes import HashedFile
 from ..redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
 from ..server.calls import read_member_records
 from ..server.content import RecordLists
@@ -35,7 +36,6 @@ from ..server.pod_scripts import ENGINE_ROLE, VOLUME_GUARD, remove_script
 from ..wait import Waiter, describe_wait, wait_scope
 from . import isolation, jobs, mover_output
 from .job_runner import JobResult, JobRunner
-from .mover_output import HashedFile
 
 T = t.TypeVar("T")
 # How a block-level copy fails if it is missing unsynced writes: its log ends early, or a file is empty.

@@ -10,11 +10,13 @@ from __future__ import annotations
 
 import copy
 import secrets
+from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster import names
 from ..errors import Refused
 from ..k8s.client import Kube
+from ..records.manifest import Manifest
 from . import admin_credentials
 from .admin_credentials import AdminSecret
 from .settings import ClusterSpec
@@ -64,11 +66,11 @@ def _recover_deleted_secret(kube: Kube, cluster: ClusterSpec) -> Object | None:
 def add_missing_secrets_to_backup_manifest(
     kube: Kube,
     cluster: ClusterSpec,
-    manifest: Object,
+    manifest: Manifest,
     statefulset: Object | None,
     configured_name: str,
     restored: Object | None = None,
-) -> Object:
+) -> Manifest:
     """Return the backup manifest with the administrator Secrets that a restore must create.
 
     The members read their credentials from an immutable copy of the administrator Secret. That copy is added
@@ -83,7 +85,7 @@ def add_missing_secrets_to_backup_manifest(
     :raises Forbidden: this account is not allowed to check whether the Secret exists.
     """
     effective_sts = statefulset or next(
-        (obj for obj in manifest["objects"] if obj["kind"] == "StatefulSet"), None
+        (obj for obj in manifest.objects if obj["kind"] == "StatefulSet"), None
     )
     referenced_name = (
         admin_credentials.get_referenced_secret_name(cluster.profile, effective_sts["spec"]["template"])
@@ -116,11 +118,11 @@ def add_missing_secrets_to_backup_manifest(
         )
         raise Refused("named_missing", text)
 
-    completed = {**manifest, "objects": copy.deepcopy(manifest["objects"])}
-    for obj in completed["objects"]:
+    completed = replace(manifest, objects=copy.deepcopy(manifest.objects))
+    for obj in completed.objects:
         if obj["kind"] == "StatefulSet":
             admin_credentials.set_referenced_secret_name(cluster.profile, obj["spec"]["template"], name)
-    completed["objects"] += (
+    completed.objects.extend(
         [admin_secret.secret, secret_copy] if admin_secret.needs_creation else [secret_copy]
     )
     return completed

@@ -42,6 +42,7 @@ from ..k8s.storage.volumes import try_list_volumes
 from ..migrate import layout_1
 from ..migrate.storage_class import keep_existing_parameters
 from ..nodes.observe import try_list_nodes
+from ..records.journal import get_backup_id_of_unfinished_restore
 from ..volumes.broker_pvc import filter_broker_pvcs
 from . import config_plan, convergence, existing_objects, plan, volume_safety
 from .plan import DeployFacts
@@ -145,9 +146,7 @@ def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> Depl
             storage_class=storage_class,
             config_map=_get_result_or_none(config_map_future),
             is_recreate_pending=_get_result_or_none(recreate_future) is not None,
-            restoring_backup_id=names.get_backup_id_of_unfinished_restore(
-                _get_result_or_none(restore_future)
-            ),
+            restoring_backup_id=get_backup_id_of_unfinished_restore(_get_result_or_none(restore_future)),
             csi_drivers=driver_names,
             pvcs=pvcs,
             quotas=tuple(_get_listed_objects_or_empty(quotas_future)),

@@ -37,6 +37,8 @@ from ..k8s.storage.snapshots import VolumeSnapshotClient
 from ..k8s.storage.volume_commands import format_retain_pv_command
 from ..k8s.storage.volumes import ClaimRef, get_claim_ref, make_claim_ref_matcher, patch_pv_after_owner_check
 from ..records.annotations import DataAnnotation, PvcBinding
+from ..records.journal import get_backup_id_of_unfinished_restore
+from ..records.names import list_possible_broker_names
 from ..server.profiles import PROFILES, detect_profile_from_container, find_server_container
 from ..volumes import data_annotations, protection, reclaim_policy, used_together
 from ..volumes.pvc_writes import delete_pvc, set_pvc_retention_to_retain, write_data_annotations
@@ -73,7 +75,7 @@ def find_cluster_resources(kube: Kube, namespace: str, name: str) -> ClusterReso
 
     restore_journal = kube.get("ConfigMap", names.get_restore_journal_config_map_name(name), namespace)
     # Keep the journal of an unfinished restore: it is the only record of the previous volumes.
-    if restore_journal and not names.get_backup_id_of_unfinished_restore(restore_journal):
+    if restore_journal and not get_backup_id_of_unfinished_restore(restore_journal):
         objects.append({**restore_journal, "kind": "ConfigMap"})
 
     all_pods = kube.list_objects("Pod", namespace).items
@@ -194,7 +196,7 @@ def _filter_broker_volumes(
 ) -> dict[str, str]:
     pvc_names = {pvc["metadata"]["name"] for pvc in broker_pvcs}
     if not broker_pvcs:  # an earlier run may have deleted the PVC; a bound volume belongs to another broker
-        pvc_names = {broker_names.get_pvc_name(broker_names.list_possible_names(name)[0])}
+        pvc_names = {broker_names.get_pvc_name(list_possible_broker_names(name)[0])}
         volumes = [volume for volume in volumes if volume.get("status", {}).get("phase") != "Bound"]
     return filter_retained_volumes(volumes, namespace, lambda pvc_name: pvc_name in pvc_names)
 

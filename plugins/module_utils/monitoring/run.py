@@ -20,6 +20,7 @@ from ..k8s.client import Kube, require_statefulset
 from ..k8s.objects import strip_server_fields
 from ..local_files import write_atomically
 from ..operation.lease_rules import format_kubernetes_microtime
+from ..records.names import list_possible_broker_names
 from ..schedule.render import PUSHGATEWAY_PORT
 from ..server.profiles import Profile
 from ..server.shards import has_message_storage
@@ -147,7 +148,7 @@ def _build_target(ctx: ModuleContext, statefulset: Object, profile: Profile) -> 
 def _find_broker_pvc_name(ctx: ModuleContext) -> str:
     """Return the name of the managed broker's PVC, or the name that a later broker's PVC will get."""
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
-    return broker_names.get_pvc_name(broker.name if broker else broker_names.list_possible_names(ctx.name)[0])
+    return broker_names.get_pvc_name(broker.name if broker else list_possible_broker_names(ctx.name)[0])
 
 
 def _build_leases(

@@ -22,6 +22,7 @@ from ..errors import Conflict, PcError, Refused, Unreachable, raise_first
 from ..k8s.client import Kube
 from ..reasons import get_hint
 from ..records import formats
+from ..records.journal import JOURNAL_KEY, get_backup_id_of_unfinished_restore, has_restore_stopped_members
 from .client_access import is_blocking_clients
 from .lease_rules import (
     LEASE_DURATION_SECONDS,
@@ -43,11 +44,11 @@ def check_for_unfinished_restore(kube: Kube, namespace: str, name: str, operatio
     """
     journal_name = names.get_restore_journal_config_map_name(name)
     journal = None if operation == "restore" else kube.get("ConfigMap", journal_name, namespace)
-    backup_id = names.get_backup_id_of_unfinished_restore(journal)
+    backup_id = get_backup_id_of_unfinished_restore(journal)
     if not (journal and backup_id):
         return []
-    formats.raise_if_newer((journal.get("data") or {}).get(names.JOURNAL_KEY), f"ConfigMap {journal_name}")
-    if operation == "backup" and not names.has_restore_stopped_members(journal):
+    formats.raise_if_newer((journal.get("data") or {}).get(JOURNAL_KEY), f"ConfigMap {journal_name}")
+    if operation == "backup" and not has_restore_stopped_members(journal):
         policy = kube.get("NetworkPolicy", name, namespace)
         if not (policy and is_blocking_clients(policy)):  # the backup would store the blocking policy
             return []

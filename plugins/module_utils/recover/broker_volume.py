@@ -17,6 +17,7 @@ from ..errors import Refused, report_changed_on_error, retry_on_conflict
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
 from ..operation.lock import ClusterLock, hold_lease
+from ..records.names import list_possible_broker_names
 from ..volumes import pvc_writes
 from ..volumes.broker_pvc_act import plan_pvc_for_volume
 from ..volumes.kept import ClusterVolume, build_replacement_annotation
@@ -85,7 +86,7 @@ class _Repair:
         known = (
             broker.name if broker else managed_broker.find_name_of_lost_broker(kube, ctx.namespace, ctx.name)
         )
-        self.name = known or broker_names.list_possible_names(ctx.name)[0]
+        self.name = known or list_possible_broker_names(ctx.name)[0]
         self.pvc_name = broker_names.get_pvc_name(self.name)
         if named and not broker and kube.get("StatefulSet", self.name, ctx.namespace):
             text = f"Cannot use pc_volumes: the broker playbook does not manage StatefulSet {self.name}."

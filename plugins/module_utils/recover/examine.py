@@ -11,8 +11,8 @@ import typing as t
 from dataclasses import dataclass, replace
 
 from ..aliases import Object
-from ..backup import file_lists, manifests, plan
-from ..backup.manifests import SURVIVOR_KEY, CopySource
+from ..backup import file_lists, plan
+from ..backup.manifests import CopySource
 from ..backup.steps import BackupRun, CopyContext, build_manifest
 from ..cluster import members, views
 from ..cluster.image_facts import ImageFacts
@@ -22,6 +22,9 @@ from ..copies import commit_index, verification
 from ..errors import Refused, end_sentence, raise_first
 from ..k8s.storage.volume_specs import ReadySnapshot
 from ..operation.steps import StepState
+from ..records.manifest import Manifest
+from ..records.signed_manifest import sign_manifest
+from ..records.volumes import SourcePvc, build_volume
 from ..server.content import build_record_digest
 from ..volumes import data_annotations
 from ..volumes.model import parse_persistent_volume
@@ -35,7 +38,7 @@ class InspectedVolumeSnapshot(t.NamedTuple):
     survivor: SurvivingMember
     member: Member
     snapshot: ReadySnapshot
-    source_pvc_info: Object  # the member's PVC, as the backup manifest describes it
+    source_pvc_info: SourcePvc
 
 
 @dataclass(frozen=True)
@@ -159,7 +162,7 @@ class SurvivingVolumeInspector:
             "source", source_pvc_info, snapshot.name, snapshot.restore_size_bytes
         )
         stored_data, files = backup.store_copy(
-            CopySource(unmodified_pvc, source_pvc_info["claim"], volume_snapshot=snapshot), None
+            CopySource(unmodified_pvc, source_pvc_info.claim, volume_snapshot=snapshot), None
         )
 
         log_ends = {group_name: view.last_log or 0 for group_name, view in survivor.raft_groups.items()}
@@ -169,29 +172,24 @@ class SurvivingVolumeInspector:
             **statefulset,
             "spec": {**statefulset["spec"], "replicas": len(ordinals), "ordinals": {"start": ordinals.start}},
         }
-        fields = {
-            "data": stored_data,
-            "source": source_pvc_info,
-            **self._build_backup_manifest_fields(survivor),
-        }
+        opened = commit_index.summarize_raft_state_of_copy(survivor.raft_groups)
         manifest = build_manifest(
             backup,
             full_statefulset,
             CopyContext(member, log_ends, cluster_status, cluster_status, snapshot),
-            files,
-            fields,
+            build_volume(source_pvc_info, stored_data, files, opened, backup.options.consistency_grade),
         )
-
+        manifest = self._add_survivor_to_manifest(manifest, survivor)
         manifest = file_lists.shorten_file_lists(manifest, self.state.profile.identity_files)
         backup.signing_keys = backup.signing_keys or backup.store.create_signing_key()
-        signature = manifests.sign_manifest(manifest, backup.signing_keys[0])
+        signed = sign_manifest(manifest, backup.signing_keys[0])
         backup.waiter.check()
-        backup.method.store_manifest(backup.runner, backup.ref, manifest, signature)
-        backup.store.write_manifest(manifest, signature, finished=True)
+        backup.method.store_manifest(backup.runner, backup.ref, manifest, signed)
+        backup.store.write_manifest(signed, finished=True)
         return backup.id
 
-    def _build_backup_manifest_fields(self, survivor: SurvivingMember) -> Object:
-        """Return the backup manifest's fields about raft state and records, taken from a surviving volume.
+    def _add_survivor_to_manifest(self, manifest: Manifest, survivor: SurvivingMember) -> Manifest:
+        """Return the backup manifest with the raft state and the records of a surviving volume.
 
         A normal backup reads these fields from the raft leaders. The ``canary`` field, which describes a test
         write, is None because a cluster without quorum cannot accept writes.
@@ -204,11 +202,11 @@ class SurvivingVolumeInspector:
         content = commit_index.summarize_records_in_copy(
             group_name, view, survivor.record_digest or {}, self.backup_run.record_checker.session_cutoff
         )
-        return {
-            SURVIVOR_KEY: survivor.ordinal,
-            "opened": commit_index.summarize_raft_state_of_copy(survivor.raft_groups),
-            "groups": groups,
-            "after": groups,
-            "canary": None,
-            "content": None if survivor.record_digest is None else content,
-        }
+        return replace(
+            manifest,
+            survivor=survivor.ordinal,
+            groups=groups,
+            after=groups,
+            canary=None,
+            content=None if survivor.record_digest is None else content,
+        )

@@ -13,7 +13,6 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..backup import catalog
-from ..backup.manifests import SURVIVOR_KEY
 from ..backup.plan import BackupOptions
 from ..backup.run import build_backup_run
 from ..backup.store import BackupStore
@@ -42,6 +41,7 @@ from ..operation.lease import check_for_unfinished_restore
 from ..operation.lock import lift_block_of_killed_run
 from ..operation.steps import PV_KIND, Action, StepState
 from ..operation.stepwise import StepwiseOperation, is_operation_confirmed
+from ..records.journal import get_backup_id_of_unfinished_restore
 from ..replace.run import build_replace_options, replace_member
 from ..replace.seed import FILL_AUTO
 from ..upgrade import repair
@@ -227,14 +227,15 @@ def _find_backup_id_of_unfinished_recovery(ctx: ModuleContext) -> str:
 
     :raises Refused: the unfinished restore uses an ordinary backup, so it is not part of a recovery.
     """
-    backup_id = names.get_backup_id_of_unfinished_restore(
+    backup_id = get_backup_id_of_unfinished_restore(
         ctx.kube.get("ConfigMap", names.get_restore_journal_config_map_name(ctx.name), ctx.namespace)
     )
     backups = (
         BackupStore(ctx.kube, ctx.namespace, ctx.name).list_backups_from_configmaps() if backup_id else []
     )
     if backup_id and not any(
-        backup.id == backup_id and SURVIVOR_KEY in backup.manifest for backup in backups
+        backup.id == backup_id and backup.is_readable and backup.manifest.survivor is not None
+        for backup in backups
     ):
         raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name))
     return backup_id

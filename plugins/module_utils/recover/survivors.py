@@ -11,9 +11,10 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..backup.manifests import read_record_digest
 from ..cluster.content import has_installed_leader_snapshot
 from ..errors import Refused
+from ..records.manifest import Manifest, RaftGroup
+from ..records.volumes import OpenedGroup
 from ..server.content import RecordDigest, count_missing_keys, count_records_in_digest
 from ..server.metrics import RaftGroupView
 from ..server.profiles import INTERNAL_KEY_PREFIX, SNAPSHOT_EMPTY, Profile
@@ -90,7 +91,7 @@ def _has_all_data_of_other_member(candidate: SurvivingMember, other: SurvivingMe
 
 
 def choose_member_with_most_data(
-    survivors: t.Sequence[SurvivingMember], manifest: Object | None, profile: Profile
+    survivors: t.Sequence[SurvivingMember], manifest: Manifest | None, profile: Profile
 ) -> SurvivingMember:
     """Return the surviving member whose volume contains all the data of the other surviving members.
 
@@ -119,7 +120,7 @@ def choose_member_with_most_data(
     return best
 
 
-def _describe_missing_data(survivor: SurvivingMember, manifest: Object | None, profile: Profile) -> str:
+def _describe_missing_data(survivor: SurvivingMember, manifest: Manifest | None, profile: Profile) -> str:
     """Return a clause that says which data the survivor is known to be missing, or an empty string."""
     for group_name, view in sorted(survivor.raft_groups.items()):
         if profile.raft_snapshots.completeness == SNAPSHOT_EMPTY and has_installed_leader_snapshot(
@@ -129,22 +130,20 @@ def _describe_missing_data(survivor: SurvivingMember, manifest: Object | None, p
                 f"the member is missing data of raft group {group_name}, because it caught up from a raft"
                 " snapshot, and raft snapshots contain no data on this server version"
             )
-        if manifest and (view.last_log or 0) < (backup_index := manifest["fence"].get(group_name, 0)):
+        if manifest and (view.last_log or 0) < (backup_index := manifest.fence.get(group_name, 0)):
             return (
                 f"the member's log of raft group {group_name} ends at entry {view.last_log}, but backup"
-                f" {manifest['id']} reaches entry {backup_index}"
+                f" {manifest.id} reaches entry {backup_index}"
             )
 
-    if not manifest or survivor.record_digest is None or not read_record_digest(manifest):
+    if not manifest or survivor.record_digest is None or not manifest.record_digest:
         return ""
     # Each raft entry between the backup and the survivor can have deleted at most one record.
-    backup_applied = manifest["opened"][profile.kv_raft_group]["applied"] or 0
+    backup_applied = (manifest.opened or {}).get(profile.kv_raft_group, OpenedGroup()).applied or 0
     applied_gap = abs((survivor.raft_groups[profile.kv_raft_group].applied or 0) - backup_applied)
-    missing_count = count_missing_keys(
-        read_record_digest(manifest), survivor.record_digest, no_writes_since=False
-    )
+    missing_count = count_missing_keys(manifest.record_digest, survivor.record_digest, no_writes_since=False)
     return (
-        f"the member is missing at least {missing_count} of the records in backup {manifest['id']}"
+        f"the member is missing at least {missing_count} of the records in backup {manifest.id}"
         if missing_count > applied_gap
         else ""
     )
@@ -165,7 +164,7 @@ def describe_surviving_member(survivor: SurvivingMember) -> str:
     return f"member {survivor.ordinal} has {records} and {log_positions}"
 
 
-def summarize_log_indexes(survivor: SurvivingMember, manifest: Object | None) -> list[Object]:
+def summarize_log_indexes(survivor: SurvivingMember, manifest: Manifest | None) -> list[Object]:
     """Return one dict of log indexes for each raft group of the surviving member.
 
     ``committed`` and ``last`` are the member's last committed index and last log index. ``backup`` is the
@@ -176,13 +175,13 @@ def summarize_log_indexes(survivor: SurvivingMember, manifest: Object | None) ->
             "group": group_name,
             "committed": view.applied or 0,
             "last": view.last_log or 0,
-            "backup": manifest["fence"].get(group_name, 0) if manifest else None,
+            "backup": manifest.fence.get(group_name, 0) if manifest else None,
         }
         for group_name, view in sorted(survivor.raft_groups.items())
     ]
 
 
-def format_plan_lines(survivor: SurvivingMember, manifest: Object | None, profile: Profile) -> list[str]:
+def format_plan_lines(survivor: SurvivingMember, manifest: Manifest | None, profile: Profile) -> list[str]:
     """Return plan lines that say which raft entries are kept and lost by recovering from this survivor."""
     lines = [
         f"the cluster will be recovered from the volume of member {survivor.ordinal}"
@@ -198,28 +197,26 @@ def format_plan_lines(survivor: SurvivingMember, manifest: Object | None, profil
         parts.append(f"any entries from {last + 1} onwards are lost")
         if manifest:
             parts.append(
-                f"the log's length differs from that in backup {manifest['id']} by"
+                f"the log's length differs from that in backup {manifest.id} by"
                 f" {last - indexes['backup']:+} entries"
             )
         lines.append(f"raft group {indexes['group']}: {'; '.join(parts)}")
     return lines
 
 
-def build_raft_groups_for_backup_manifest(survivor: SurvivingMember) -> Object:
+def build_raft_groups_for_backup_manifest(survivor: SurvivingMember) -> dict[str, RaftGroup]:
     """Return the surviving member's raft groups in the format of a backup manifest.
 
     Each group's term is that of its last applied log entry. The server's current term is useless here,
     because a server that runs alone on a volume copy keeps starting elections, which raise that term.
     """
     return {
-        group_name: {
-            "leader": None,
-            "term": view.applied_term or 0,
-            "committed": view.applied,
-            "last_log": view.last_log,
-            "voters": [sorted(config) for config in view.voters],
-            "nodes": {str(raft_id): address for raft_id, address in sorted(view.nodes.items())},
-            "members": {},
-        }
+        group_name: RaftGroup(
+            term=view.applied_term or 0,
+            committed=view.applied,
+            last_log=view.last_log,
+            voters=[sorted(config) for config in view.voters],
+            nodes=dict(view.nodes),
+        )
         for group_name, view in sorted(survivor.raft_groups.items())
     }

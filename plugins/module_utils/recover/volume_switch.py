@@ -13,7 +13,6 @@ import typing as t
 from dataclasses import replace
 
 from ..aliases import Object
-from ..backup.manifests import STATEFULSET_LABEL
 from ..broker.runtime import lifecycle
 from ..cluster import members, names, pvc_findings, views
 from ..cluster.evaluation import evaluate_health
@@ -30,6 +29,7 @@ from ..operation.lock import ClusterLock
 from ..operation.pod_termination import wait_until_pods_are_gone
 from ..operation.steps import PVC_KIND
 from ..records.annotations import PvcBinding
+from ..records.names import STATEFULSET_LABEL
 from ..volumes import data_annotations, member_pvcs, pvc_writes
 from ..volumes.broker_pvc_act import plan_pvc_for_volume
 from ..volumes.kept import ClusterVolume, build_replacement_annotation

@@ -33,10 +33,12 @@ from ..operation import client_access
 from ..operation.model import StallTracker
 from ..operation.reconcile import Iteration, Operation
 from ..reasons import get_rule
+from ..records.journal import RestoreJournal
+from ..records.manifest import Manifest
 from ..volumes import pvc_writes
 from . import client_isolation, manifest_objects, model, objects, plan, unfinished_update
 from .decide import decide
-from .journal import RestoreJournal, is_member_or_staging_pvc
+from .journal import is_member_or_staging_pvc
 from .model import (
     Action,
     RestoreEnded,
@@ -60,7 +62,7 @@ class RestoreExecutor:
     volume_restorer: VolumeRestorer
     planned_journal: RestoreJournal  # the journal to write if the restore has not started yet
     api_server_cidrs: tuple[ApiServerSource, ...]
-    manifest: Object
+    manifest: Manifest | None  # None for a rollback
     address_repair: AddressRepair
     _journal_lock: threading.Lock = field(default_factory=threading.Lock)
 
@@ -156,7 +158,7 @@ class RestoreExecutor:
                 self._build_node_affinity_from_volume(original.volume)
                 if original
                 and original.volume in state.volumes
-                and original.pvc["spec"].get("storageClassName", "") == journal.like["class"]
+                and original.pvc.spec.get("storageClassName", "") == journal.like.class_name
                 else None
             )
             if affinity:
@@ -178,7 +180,7 @@ class RestoreExecutor:
         These affinities apply to members that have no original volume. Without them, the scheduler could put
         all new volumes into one zone.
         """
-        statefulset = manifest_objects.find_statefulset(self.manifest)
+        statefulset = manifest_objects.find_statefulset(self.volume_restorer.manifest)
         return (
             spread.assign_preferred_nodes(
                 statefulset["spec"]["template"], try_list_nodes(self.kube) or (), journal.ordinals
@@ -301,7 +303,7 @@ class RestoreExecutor:
         if template := read_template_after_update(self.kube, statefulset, profile, self.manifest):
             unfinished_update.add_to_scale_patch(patch, statefulset, template)
         pod_spec = (template or statefulset["spec"]["template"])["spec"]
-        must_share_a_node = not state.sts.replicas and _get_journal(state).like.get("lost_copies")
+        must_share_a_node = not state.sts.replicas and _get_journal(state).like.lost_copies
         constraints = spread.relax_spread_constraints(pod_spec).get(spread.SPREAD_CONSTRAINTS_KEY)
         if must_share_a_node and constraints:
             pod_patch = patch["spec"].setdefault("template", {}).setdefault("spec", {})
@@ -331,7 +333,9 @@ class RestoreExecutor:
         self.kube.delete({**statefulset, "kind": "StatefulSet"})
 
     def _recreate_object_from_backup(self, state: RestoreState, action: model.RecreateMissingObject) -> None:
-        saved_object = manifest_objects.index_objects_by_kind_and_name(self.manifest)[action.kind_and_name]
+        saved_object = manifest_objects.index_objects_by_kind_and_name(self.volume_restorer.manifest)[
+            action.kind_and_name
+        ]
         raise_first(manifest_objects.check_for_added_privileges(saved_object))
         journal = _get_journal(state)
         if saved_object["kind"] == "StatefulSet":
@@ -349,7 +353,7 @@ class RestoreExecutor:
         journal = _get_journal(state)
         policy = self.observer.raw_objects.network_policies.get(self.planned_journal.name)
         if policy is None:
-            member_labels = journal.like["labels"]
+            member_labels = journal.like.labels
             self.kube.create(
                 client_isolation.build_temporary_network_policy(journal, member_labels, self.api_server_cidrs)
             )
@@ -386,7 +390,7 @@ class RestoreExecutor:
         )
         policies = self.kube.list_objects("NetworkPolicy", journal.namespace).items
         exemptions.append(
-            client_isolation.describe_other_ingress_policies(policies, journal.name, journal.like["labels"])
+            client_isolation.describe_other_ingress_policies(policies, journal.name, journal.like.labels)
         )
         clients = ", and ".join(filter(None, exemptions))
         return f"Clients are blocked during the restore, except for {clients}." if clients else ""

@@ -7,9 +7,8 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ..aliases import Object
-from ..backup import catalog, lineage, manifests, methods
-from ..backup.manifests import LATEST, SigningKeys, StoredBackup
+from ..backup import catalog, lineage, methods
+from ..backup.manifests import LATEST, StoredBackup
 from ..backup.store import BackupStore
 from ..context import ModuleContext
 from ..copies.job_runner import JobRunner
@@ -19,6 +18,9 @@ from ..errors import Refused, end_sentence, raise_first
 from ..k8s.openshift import fit_statefulset_to_namespace, wait_for_uid_range
 from ..progress import Progress
 from ..reasons import get_hint, get_rule
+from ..records.manifest import Manifest
+from ..records.names import BackupRef, build_backup_labels
+from ..records.signed_manifest import SigningKeys
 from ..wait import Waiter
 from . import class_change, clones, manifest_objects
 from .plan import TargetClusterState
@@ -42,13 +44,19 @@ class BackupSearch(t.NamedTuple):
         is_restore = self.target_cluster_uid is not None
         return self.accept_unsigned or (is_restore and backup.found_in == "repository")
 
+    def is_from_newer_release(self, backup: StoredBackup) -> bool:
+        """Return whether the backup has an unknown schema, and would be trusted if it had a known one."""
+        if catalog.find_problem_code(backup, self.keys) != "manifest_unknown_schema":
+            return False
+        return backup.stored.is_signed_by(self.keys) if self.keys else self.may_plan_without_signature(backup)
+
     def find_obstacle(self, backup: StoredBackup) -> str:
         """Return the reason code that keeps a backup from being ``latest``; empty if there is none."""
         code = catalog.find_problem_code(backup, self.keys)
-        if manifests.has_differing_members(backup.manifest):
+        if backup.is_readable and backup.manifest.difference:
             return "members_differed"
         if code == "signature_unknown" and self.may_plan_without_signature(backup):
-            code = "backup_unverified" if backup.manifest["level"] < catalog.MIN_VERIFIED_LEVEL else ""
+            code = "backup_unverified" if backup.manifest.level < catalog.MIN_VERIFIED_LEVEL else ""
         # The snapshots of another Kubernetes cluster have no objects in this one, so they only appear lost.
         only_appears_lost = self.is_clone and backup.found_in != "repository"
         return code or ("snapshot_gone" if backup.is_data_lost and not only_appears_lost else "")
@@ -123,11 +131,16 @@ def _warn_about_other_keys(newer: t.Iterable[StoredBackup], search: BackupSearch
 def _select_latest(
     backups: t.Sequence[StoredBackup], search: BackupSearch, progress: Progress
 ) -> StoredBackup | None:
-    """Return the newest usable backup, and log the newer ones. Return None if there is no usable backup."""
+    """Return the newest usable backup, and log the newer ones. Return None if there is no usable backup.
+
+    A backup of a newer release is returned although it is unusable. It has newer data than the others.
+    """
     if search.target_cluster_uid is not None:
         usable = [backup for backup in backups if not search.find_obstacle(backup)]
         raise_first(clones.check_latest_is_unambiguous(usable, search.target_cluster_uid, search.is_clone))
     for backup in backups:
+        if search.is_from_newer_release(backup):
+            return backup
         obstacle = search.find_obstacle(backup)
         if obstacle == "members_differed":
             progress.log(
@@ -137,7 +150,7 @@ def _select_latest(
         elif obstacle:
             progress.log(f"skipping the newer backup {backup.id}, which is not usable: {obstacle}")
         else:
-            if not manifests.restores_every_member(backup.manifest):
+            if not backup.manifest.restores_every_member:
                 _suggest_older_complete_backup(backups, search.keys, progress)
             if not catalog.find_problem_code(backup, search.keys):
                 _suggest_backup_of_earlier_cluster(backup, backups, search.keys, progress)
@@ -149,7 +162,7 @@ def _suggest_backup_of_earlier_cluster(
     latest: StoredBackup, backups: t.Iterable[StoredBackup], keys: SigningKeys | None, progress: Progress
 ) -> None:
     """Log the newest backup of another lineage, because the latest may be that of an empty, new cluster."""
-    for backup in backups if "lineage" in latest.manifest else ():
+    for backup in backups if latest.manifest.lineage else ():
         is_usable = not catalog.find_problem_code(backup, keys) and not backup.is_data_lost
         if is_usable and not lineage.is_same_lineage(latest.manifest, backup.manifest):
             progress.log(
@@ -170,7 +183,7 @@ def _suggest_older_complete_backup(
         if (
             not catalog.find_problem_code(backup, keys)
             and not backup.is_data_lost
-            and manifests.restores_every_member(backup.manifest)
+            and backup.manifest.restores_every_member
         ):
             progress.log(
                 f"backup {backup.id} is older, but contains the MQTT messages of every volume; to restore"
@@ -187,28 +200,28 @@ def _has_untrusted_manifest(backup: StoredBackup, keys: SigningKeys | None) -> b
     return get_rule(catalog.find_problem_code(backup, keys)).manifest_untrusted
 
 
-def check_storage_access(ctx: ModuleContext, manifest: Object) -> None:
+def check_storage_access(ctx: ModuleContext, manifest: Manifest) -> None:
     """Check, without changing anything, that the mover Jobs of a restore test can use the backup's storage.
 
     :raises Refused: the Jobs cannot use the storage.
     """
-    method, _location = methods.find_storage_method_and_location(manifest)
+    method = methods.find_storage_method(manifest.id, manifest)
     method.check_storage_access(build_read_only_job_runner(ctx, ctx.progress, manifest))
 
 
 def build_read_only_job_runner(
-    ctx: ModuleContext, progress: Progress, manifest: Object | None = None
+    ctx: ModuleContext, progress: Progress, manifest: Manifest | None = None
 ) -> JobRunner:
     """Return a JobRunner for Kubernetes Jobs that only read backups.
 
     If this run is killed and leaves such a Job behind, the next backup deletes the Job.
     """
-    mover = build_mover_config_for_backup(ctx, manifests.build_backup_labels(ctx.name, "info"), manifest)
+    mover = build_mover_config_for_backup(ctx, build_backup_labels(ctx.name, "info"), manifest)
     return JobRunner(ctx.kube, mover, progress.log, Waiter(ctx.params["step_timeout"]))
 
 
 def build_mover_config_for_backup(
-    ctx: ModuleContext, labels: t.Mapping[str, str], manifest: Object | None, is_restore_test: bool = False
+    ctx: ModuleContext, labels: t.Mapping[str, str], manifest: Manifest | None, is_restore_test: bool = False
 ) -> DataMoverConfig:
     """Return the configuration for the data mover (restic and rclone) Jobs.
 
@@ -227,14 +240,13 @@ def build_mover_config_for_backup(
 
     template = (statefulset or {}).get("spec", {}).get("template", {})
     mover = build_data_mover_config(ctx, labels, template.get("spec", {}))
-    if mover.repository:
+    if mover.repository or manifest is None:
         return mover
-    _method, location = manifests.read_storage_location(manifest or {})
-    return replace(mover, repository=location.get("repository", ""))
+    return replace(mover, repository=manifest.location.repository)
 
 
 def read_target_cluster_state(
-    ctx: ModuleContext, backup: StoredBackup, manifest: Object, is_resuming: bool
+    ctx: ModuleContext, backup: StoredBackup, manifest: Manifest, is_resuming: bool
 ) -> TargetClusterState:
     """Read the state of the cluster to restore into, for the precondition checks.
 
@@ -244,7 +256,7 @@ def read_target_cluster_state(
     """
     kube = ctx.kube
     job_runner = build_read_only_job_runner(ctx, ctx.progress, manifest)
-    method, _location = methods.find_storage_method_and_location(manifest)
+    method = methods.find_storage_method(manifest.id, manifest)
     statefulset = kube.get("StatefulSet", ctx.name, ctx.namespace)
     effective_statefulset = statefulset or manifest_objects.find_statefulset(manifest)
     class_name = class_change.get_class_name(manifest, effective_statefulset) if effective_statefulset else ""
@@ -278,17 +290,19 @@ def read_target_cluster_state(
 
 
 def _explain_why_backup_is_unreadable(
-    job_runner: JobRunner, name: str, manifest: Object, is_clone: bool
+    job_runner: JobRunner, name: str, manifest: Manifest, is_clone: bool
 ) -> str:
     """Return why one of the backup's volumes cannot be read, or an empty string if all can."""
-    backup_ref = manifests.BackupRef(job_runner.mover.namespace, name, manifest["id"])
-    method, _location = methods.find_storage_method_and_location(manifest)
-    volumes = manifests.list_used_volumes(manifest)
-    locations = [methods.find_storage_method_and_location(volume)[1] for volume in volumes]
+    backup_ref = BackupRef(job_runner.mover.namespace, name, manifest.id)
+    method = methods.find_storage_method(manifest.id, manifest)
+    volumes = manifest.used_volumes
+    for volume in volumes:
+        methods.find_storage_method(manifest.id, volume)
+    locations = [volume.location for volume in volumes]
     problems = method.explain_unreadable_copies(job_runner, backup_ref, locations, is_clone)
-    prefix = "Volume of member {}: " if manifests.has_all_volumes(manifest) else ""
+    prefix = "Volume of member {}: " if manifest.has_all_volumes else ""
     return " ".join(
-        prefix.format(volume["source"]["ordinal"]) + end_sentence(problem)
+        prefix.format(volume.source.ordinal) + end_sentence(problem)
         for volume, problem in zip(volumes, problems, strict=True)
         if problem
     )

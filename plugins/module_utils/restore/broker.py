@@ -7,7 +7,6 @@ from __future__ import annotations
 import contextlib
 from dataclasses import replace
 
-from ..aliases import Object
 from ..backup import manifests
 from ..backup.catalog import parse_timestamp
 from ..broker import findings
@@ -31,30 +30,31 @@ from ..definition import admin_credentials
 from ..errors import InvalidObject, PcError, Refused, end_sentence
 from ..k8s.client import require_statefulset
 from ..observers import create_observer
+from ..records.journal import JournalBroker, RestoreJournal
+from ..records.manifest import Manifest
 from ..server.profiles import Profile
 from ..server.protocol import MalformedReply
 from ..server.retention import DEFAULT_SECONDS
 from ..server.shards import has_message_storage
 from ..spelling.durations import format_seconds
 from .broker_certificate import CertificatePlan, restore_certificate
-from .journal import RestoreJournal
 
 
-def complete_journal_entry(ctx: ModuleContext, entry: Object) -> Object:
-    """Return the journal's field ``broker``; empty if neither the cluster nor the backup has a broker.
+def complete_journal_entry(ctx: ModuleContext, entry: JournalBroker | None) -> JournalBroker | None:
+    """Return the journal's field ``broker``; None if neither the cluster nor the backup has a broker.
 
-    :param entry: the plan of the broker's volume; empty if the backup has none.
+    :param entry: the plan of the broker's volume; None if the backup has none.
     :raises Refused: another broker is in the way of the backup's broker.
     """
     current = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
     if not entry:
-        return {"name": current.name} if current else {}
+        return JournalBroker(current.name) if current else None
     with contextlib.suppress(PcError, MalformedReply):  # the members may be down, or gone
-        entry["retention_seconds"] = _read_current_retention(ctx)
-    other = current or read_broker(ctx.kube, ctx.namespace, entry["name"])
-    if other and not (current and current.name == entry["name"]):
+        entry = replace(entry, retention_seconds=_read_current_retention(ctx))
+    other = current or read_broker(ctx.kube, ctx.namespace, entry.name)
+    if other and not (current and current.name == entry.name):
         text = (
-            f"Cannot restore the backup's broker {entry['name']}: a different broker already exists, as"
+            f"Cannot restore the backup's broker {entry.name}: a different broker already exists, as"
             f" StatefulSet {other.name}."
         )
         raise Refused("set_foreign", text, f"Delete StatefulSet {other.name}, then run the playbook again.")
@@ -69,8 +69,8 @@ def _read_current_retention(ctx: ModuleContext) -> int:
 
 def _get_retention_to_keep(journal: RestoreJournal) -> int:
     """Return the message retention from before the restore; 0 if it is unknown."""
-    seconds = journal.broker.get("retention_seconds")
-    return seconds if isinstance(seconds, int) and 0 < seconds <= DEFAULT_SECONDS else 0
+    seconds = journal.broker.retention_seconds if journal.broker else 0
+    return seconds if 0 < seconds <= DEFAULT_SECONDS else 0
 
 
 def list_plan_lines(ctx: ModuleContext, journal: RestoreJournal, profile: Profile) -> list[str]:
@@ -82,9 +82,9 @@ def list_plan_lines(ctx: ModuleContext, journal: RestoreJournal, profile: Profil
             "after the restore, restart every broker, because brokers load topics and offsets only at startup"
         )
     elif find_managed_broker(ctx.kube, ctx.namespace, ctx.name):
-        step = lifecycle.describe_restart(journal.broker["name"])
+        step = lifecycle.describe_restart(journal.broker.name)
     else:
-        step = f"StatefulSet/{journal.broker['name']} is missing and will be recreated"
+        step = f"StatefulSet/{journal.broker.name} is missing and will be recreated"
     secret = broker_names.get_login_secret_name(journal.name)
     lines = [f"  {step}", f"  if Secret {secret} exists, its MQTT password replaces the one in the backup"]
     ledger = user_store.get_secret_name(journal.name)
@@ -94,7 +94,7 @@ def list_plan_lines(ctx: ModuleContext, journal: RestoreJournal, profile: Profil
         else f"  the backup's MQTT users return, also those that were removed later, because Secret {ledger}"
         " is missing; the broker playbook with your pc_broker_users removes them"
     )
-    if "like" in journal.broker:
+    if journal.broker_settings:
         seconds = _get_retention_to_keep(journal)
         current = f", or than the current {format_seconds(seconds)} if that is longer" if seconds else ""
         lines.append(f"  the broker deletes messages that are older than the backup's retention{current}")
@@ -103,7 +103,7 @@ def list_plan_lines(ctx: ModuleContext, journal: RestoreJournal, profile: Profil
 
 def restore_mqtt_service(
     ctx: ModuleContext,
-    manifest: Object,
+    manifest: Manifest,
     journal: RestoreJournal,
     certificate: CertificatePlan,
     is_repeated: bool,
@@ -149,10 +149,10 @@ def restore_mqtt_service(
 
 
 def _restore_users(
-    ctx: ModuleContext, members: Members, manifest: Object, broker: Broker | None, is_unfinished: bool
+    ctx: ModuleContext, members: Members, manifest: Manifest, broker: Broker | None, is_unfinished: bool
 ) -> tuple[list[str], list[Reason]]:
     """Repeat the changes to the MQTT users since the backup. Return the lines and the warnings."""
-    backup_time = parse_timestamp(manifest["created"]).timestamp() if is_unfinished else None
+    backup_time = parse_timestamp(manifest.created).timestamp() if is_unfinished else None
     return user_store.read_user_store(members, backup_time).correct(ctx), []
 
 

@@ -23,6 +23,7 @@ from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..definition.message_placement import read_broker_config
 from ..errors import end_sentence
+from ..records.manifest import Manifest
 
 
 @dataclass(frozen=True)
@@ -59,14 +60,14 @@ def is_replaceable(secret: Object | None, backup_time: str) -> bool:
     return is_first and bool(metadata["creationTimestamp"] > backup_time)
 
 
-def plan_certificate(ctx: ModuleContext, manifest: Object) -> CertificatePlan:
+def plan_certificate(ctx: ModuleContext, manifest: Manifest) -> CertificatePlan:
     """Choose the broker's TLS Secret, and decide whether it is written. The backup's data is not read."""
     plan = _choose_secret(ctx, manifest)
     if not plan.secret_name:
         return plan
     secret = _read_secret(ctx, plan.secret_name)
-    if not is_replaceable(secret, str(manifest.get("created"))):
-        saved = manifest.get("certificate")
+    if not is_replaceable(secret, manifest.created):
+        saved = manifest.certificate
         if saved and secret and saved != certificate.compute_fingerprint(secret.get("data") or {}):
             line = f"Secret {plan.secret_name} keeps its certificate, which differs from the backup's"
             return replace(plan, lines=(line,))
@@ -82,7 +83,7 @@ def _read_secret(ctx: ModuleContext, name: str) -> Object | None:
     return ctx.kube.get("Secret", name, ctx.namespace)
 
 
-def _choose_secret(ctx: ModuleContext, manifest: Object) -> CertificatePlan:
+def _choose_secret(ctx: ModuleContext, manifest: Manifest) -> CertificatePlan:
     if broker := find_managed_broker(ctx.kube, ctx.namespace, ctx.name):
         return CertificatePlan(broker.name, broker.tls_secret)
     settings = manifests.read_broker_settings(manifest)
@@ -104,7 +105,7 @@ def _choose_secret(ctx: ModuleContext, manifest: Object) -> CertificatePlan:
 
 
 def add_backup_data(
-    ctx: ModuleContext, plan: CertificatePlan, manifest: Object, stored: Object, cause: str
+    ctx: ModuleContext, plan: CertificatePlan, manifest: Manifest, stored: Object, cause: str
 ) -> CertificatePlan:
     """Complete a plan that needs the backup's certificate.
 
@@ -112,7 +113,7 @@ def add_backup_data(
     :param cause: why that data is unusable, if it is.
     """
     data = certificate.extract_key_pair(stored)
-    if data or manifest.get("certificate"):
+    if data or manifest.certificate:
         line = f"Secret {plan.secret_name} gets the certificate that the backup has"
         return _check_dates(ctx, replace(plan, data=data, lines=(line,)))
     if manifests.read_broker_settings(manifest) is None and _read_secret(ctx, plan.secret_name):
@@ -134,7 +135,7 @@ def _check_dates(ctx: ModuleContext, plan: CertificatePlan) -> CertificatePlan:
 
 
 def restore_certificate(
-    ctx: ModuleContext, members: Members, manifest: Object, plan: CertificatePlan
+    ctx: ModuleContext, members: Members, manifest: Manifest, plan: CertificatePlan
 ) -> tuple[list[str], list[Reason]]:
     """Write the Secret if that is due, and update the members' copy. Return the changes and the warnings."""
     if not plan.secret_name:
@@ -142,7 +143,7 @@ def restore_certificate(
     lines, warnings = [], []
     stored, secret = certificate_copy.read_copy(members.mqtt), _read_secret(ctx, plan.secret_name)
     data = plan.data or stored.data
-    if plan.is_due and data and is_replaceable(secret, str(manifest.get("created"))):
+    if plan.is_due and data and is_replaceable(secret, manifest.created):
         lines = [f"put the earlier certificate into Secret {plan.secret_name}"]
         if ctx.announce_plan(lines):
             _write_secret(ctx, members, replace(plan, data=data), secret)

@@ -6,25 +6,25 @@ from __future__ import annotations
 
 import copy
 import typing as t
+from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster.names import find_data_pvc_template
 from ..definition.storage_class import is_default_class
 from ..errors import Refused
+from ..records.journal import RestoreJournal
+from ..records.manifest import Manifest
 from . import manifest_objects, objects
-from .journal import RestoreJournal
 
 
-def get_class_name(manifest: Object, statefulset: Object) -> str:
+def get_class_name(manifest: Manifest, statefulset: Object) -> str:
     """Return the StorageClass of the volumes that a restore creates for this StatefulSet."""
-    return str(
-        objects.build_pvc_settings(manifest, statefulset, find_data_pvc_template(statefulset))["class"]
-    )
+    return objects.build_pvc_settings(manifest, statefulset, find_data_pvc_template(statefulset)).class_name
 
 
-def set_class_in_manifest(manifest: Object, class_name: str) -> Object:
+def set_class_in_manifest(manifest: Manifest, class_name: str) -> Manifest:
     """Return the manifest, in which the saved StatefulSet has this class. An empty name changes nothing."""
-    changed = {**manifest, "objects": copy.deepcopy(manifest["objects"])}
+    changed = replace(manifest, objects=copy.deepcopy(manifest.objects))
     statefulset = manifest_objects.find_statefulset(changed)
     if not class_name or not statefulset or get_class_name(manifest, statefulset) == class_name:
         return manifest
@@ -42,7 +42,7 @@ def choose_replacement(classes: t.Sequence[Object]) -> str:
 
 def check_class_can_be_used(journal: RestoreJournal, requested: str) -> list[Refused]:
     """Return an error if an existing StatefulSet, or a restore that is under way, fixes another class."""
-    current = journal.like["class"]
+    current = journal.like.class_name
     if requested in ("", current):
         return []
     text = f"Cannot restore to StorageClass {requested}"
@@ -64,9 +64,9 @@ def check_class_can_be_used(journal: RestoreJournal, requested: str) -> list[Ref
     return [Refused("claim_template_changed", text, hint)]
 
 
-def format_plan_lines(manifest: Object, journal: RestoreJournal) -> list[str]:
+def format_plan_lines(manifest: Manifest, journal: RestoreJournal) -> list[str]:
     """Return the plan line about a change of the StorageClass; an empty list if there is none."""
-    old, new = manifest["source"]["class"], journal.like["class"]
+    old, new = manifest.source.class_name, journal.like.class_name
     line = (
         f"  the new volumes have StorageClass {new} instead of the backup's {old or '(none)'}; later"
         f" deployments need pc_storage_class={new}"

@@ -20,7 +20,7 @@ from ..k8s.api_server_peers import (
     get_peer_cidr,
 )
 from ..k8s.selectors import matches_selector
-from .journal import RestoreJournal
+from ..records.journal import RestoreJournal
 
 
 def build_temporary_network_policy(

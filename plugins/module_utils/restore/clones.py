@@ -11,13 +11,14 @@ from ..aliases import Object
 from ..backup import manifests
 from ..backup.manifests import StoredBackup
 from ..errors import Refused
+from ..records.manifest import Manifest
 from ..redact import format_safe_excerpt, sanitize_line
 from ..server.records import CONNECTORS
 
 
-def get_cluster_uid(manifest: Object) -> str:
+def get_cluster_uid(manifest: Manifest) -> str:
     """Return the ID of the Kubernetes cluster in which a backup was taken; empty if it is unknown."""
-    return str(manifest["cluster"].get("uid") or "")
+    return manifest.cluster.uid
 
 
 def check_latest_is_unambiguous(
@@ -60,7 +61,7 @@ def check_latest_is_unambiguous(
     return [Refused("other_cluster", text, hint)]
 
 
-def list_outside_effects(manifest: Object) -> list[str]:
+def list_outside_effects(manifest: Manifest) -> list[str]:
     """Return the plan lines about the parts of a backup that act outside the Kubernetes cluster."""
     lines = []
     if connectors := _describe_connectors(manifest):
@@ -77,12 +78,11 @@ def list_outside_effects(manifest: Object) -> list[str]:
     return [f"  {sanitize_line(line)}" for line in lines]
 
 
-def _describe_connectors(manifest: Object) -> str:
+def _describe_connectors(manifest: Manifest) -> str:
     """Return the connectors' names. Of a backup of release 0.5.0 or earlier, only their number is known."""
-    listed = manifest.get("connectors")
-    known = list(map(str, listed)) if isinstance(listed, list) else []
-    counted = manifests.read_record_digest(manifest).get(CONNECTORS)
-    if counted is None and listed is None and manifests.can_store_messages(manifest):
+    known = manifest.connectors or ()
+    counted = manifest.record_digest.get(CONNECTORS)
+    if counted is None and manifest.connectors is None and manifest.can_store_messages:
         return "any that the cluster had, which the backup does not list"
     unnamed_count = counted[0] - len(known) if counted else 0
     unnamed = [f"{unnamed_count} whose names the backup does not list"] if unnamed_count > 0 else []

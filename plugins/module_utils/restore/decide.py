@@ -36,8 +36,8 @@ from ..backup.gaps import format_member_list
 from ..cluster.model import Reason, StatefulSetView
 from ..operation import model
 from ..operation.model import Hold, Wait
+from ..records.journal import DONE, ROLLED_BACK, RestoreJournal
 from . import verify
-from .journal import DONE, ROLLED_BACK, RestoreJournal
 from .model import (
     POLICY_OPEN,
     POLICY_RESTRICTED,

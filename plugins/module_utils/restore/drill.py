@@ -12,7 +12,6 @@ import copy
 import time
 
 from ..aliases import Object
-from ..backup import manifests
 from ..backup.manifests import StoredBackup
 from ..cluster.names import find_data_pvc_template
 from ..context import ModuleContext
@@ -22,6 +21,8 @@ from ..errors import BadInput, Refused
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.openshift import fit_statefulset_to_namespace
 from ..observers import build_health_limits
+from ..records.journal import CopyChoice
+from ..records.manifest import Manifest
 from ..server.profiles import Profile
 from ..volumes.model import parse_storage_class
 from . import (
@@ -64,7 +65,7 @@ def check_volume_snapshots_exist(ctx: ModuleContext, backup: StoredBackup) -> No
 
     Only a backup that contains every member's volume is checked.
     """
-    if backup.is_data_lost and manifests.has_all_volumes(backup.manifest):
+    if backup.is_data_lost and backup.manifest.has_all_volumes:
         message = (
             f"Cannot test backup {backup.id} of cluster {ctx.namespace}/{ctx.name}: one of its"
             " VolumeSnapshots no longer exists."
@@ -89,23 +90,23 @@ def check_drill_pod_privileges(ctx: ModuleContext, backup: StoredBackup) -> list
 
 
 def _build_journal(
-    ctx: ModuleContext, scope: DrillObjectFilter, manifest: Object, choice: Object
+    ctx: ModuleContext, scope: DrillObjectFilter, manifest: Manifest, choice: CopyChoice
 ) -> objects.DrillJournal:
     """Return a journal with the volumes that a restore would request now."""
     saved = manifest_objects.find_statefulset(manifest) or {}
     current = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
     first = get_desired_ordinals(saved).start
-    ordinals = range(first, first + manifest["cluster"]["replicas"])
-    driver = manifests.read_storage_location(manifest)[1].get("driver")
+    ordinals = range(first, first + manifest.cluster.replicas)
+    driver = manifest.location.driver
     if current and driver:
         current_class = ctx.kube.get("StorageClass", class_change.get_class_name(manifest, current))
         if current_class and parse_storage_class(current_class).driver != driver:
             current = None  # the snapshots can only be restored after ``destroy``, to their own class
     settings, broker = volume_plan.plan_volumes(ctx, manifest, current or saved, ordinals, choice)
     return objects.DrillJournal(
-        backup=manifest["id"],
+        backup=manifest.id,
         run="drill",
-        began=manifest["created"],
+        began=manifest.created,
         namespace=ctx.namespace,
         name=ctx.name,
         template=find_data_pvc_template(saved),
@@ -122,8 +123,8 @@ def run_restore_test(
     ctx: ModuleContext,
     scope: DrillObjectFilter,
     profile: Profile,
-    manifest: Object,
-    choice: Object,
+    manifest: Manifest,
+    choice: CopyChoice,
     is_low_cpu: bool,
 ) -> Object:
     """Restore the backup into a test cluster and verify it. Always delete the test objects afterwards.

@@ -30,16 +30,20 @@ MAX_CANDIDATES = 200  # topics that are asked whether they have messages
 MARKER = b"placement-center-drill"  # arrives first in a topic that has no other message
 
 
+def _get_name(journal: DrillJournal) -> str:
+    return journal.broker.name if journal.broker else ""
+
+
 def get_hostname(journal: DrillJournal) -> str:
     """Return the name under which the members know the broker."""
-    name = journal.broker["name"]
+    name = _get_name(journal)
     return f"{broker_names.get_pod_name(name)}.{name}-headless.{journal.namespace}.svc"
 
 
 def build_service(journal: DrillJournal, profile: Profile) -> Object:
     """Return the Service through which the test members reach the test broker."""
     service = objects.build_drill_member_service(
-        journal.scratch_namespace, journal.broker["name"], BROKER_ID, profile, journal.labels
+        journal.scratch_namespace, _get_name(journal), BROKER_ID, profile, journal.labels
     )
     service["spec"]["ports"].append({"name": "engine", "port": defaults.ENGINE_PORT_WITHOUT_TABLE})
     return service

@@ -6,13 +6,13 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ..aliases import Object
 from ..backup import manifests
 from ..cluster import sizing
 from ..context import ModuleContext
 from ..copies.isolation import lower_cpu_requests
 from ..errors import Forbidden
 from ..nodes import capacity_check
+from ..records.manifest import Manifest
 from . import manifest_objects, objects
 
 NO_CAPACITY_HINT = (
@@ -20,9 +20,9 @@ NO_CAPACITY_HINT = (
 )
 
 
-def plan_low_cpu_requests(ctx: ModuleContext, manifest: Object, namespace: str) -> bool:
+def plan_low_cpu_requests(ctx: ModuleContext, manifest: Manifest, namespace: str) -> bool:
     """Return whether the test servers should request almost no CPU. Warn if they do not fit even so."""
-    saved, replicas = manifest_objects.find_statefulset(manifest), manifest["cluster"]["replicas"]
+    saved, replicas = manifest_objects.find_statefulset(manifest), manifest.cluster.replicas
     if saved is None:
         return False
     statefulset = objects.build_drill_statefulset(saved, namespace, replicas, {})

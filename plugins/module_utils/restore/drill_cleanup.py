@@ -13,12 +13,12 @@ import time
 import typing as t
 
 from ..aliases import Object
-from ..backup import manifests
 from ..errors import Conflict, Refused, TimedOut
 from ..k8s.client import Kube
 from ..k8s.storage.pvc_deletion import delete_pvc_and_unused_volume
 from ..k8s.storage.volume_specs import build_pv_deletion_patch
 from ..k8s.storage.volumes import ClaimRef, get_claim_ref, patch_pv_after_owner_check
+from ..records.names import parse_object_name_suffix
 from ..wait import describe_wait, wait_scope
 from . import objects
 
@@ -77,7 +77,7 @@ def find_leftover_objects(kube: Kube, scope: DrillObjectFilter) -> list[Object]:
 def _find_scratch_namespaces(kube: Kube, scope: DrillObjectFilter) -> t.Iterator[Object]:
     for namespace in kube.list_objects("Namespace", label_selector=scope.label_selector).items:
         if (
-            manifests.parse_object_name_suffix(scope.cluster_name, namespace["metadata"]["name"])
+            parse_object_name_suffix(scope.cluster_name, namespace["metadata"]["name"])
             == objects.SCRATCH_NAMESPACE_SUFFIX
         ):
             _check_no_other_statefulsets(kube, namespace["metadata"]["name"], scope.cluster_name)
@@ -102,12 +102,11 @@ def _is_volume_created_by_drill(scope: DrillObjectFilter, volume: Object) -> boo
 def _matches_drill_pvc_naming(scope: DrillObjectFilter, claim_ref: ClaimRef) -> bool:
     """Return whether the PVC's namespace and name match those that a drill (restore test) uses."""
     if claim_ref.namespace == scope.namespace:
-        return bool(manifests.parse_object_name_suffix(scope.cluster_name, claim_ref.name))
+        return bool(parse_object_name_suffix(scope.cluster_name, claim_ref.name))
     if scope.prepared_namespace:
         return claim_ref.namespace == scope.prepared_namespace
     return (
-        manifests.parse_object_name_suffix(scope.cluster_name, claim_ref.namespace)
-        == objects.SCRATCH_NAMESPACE_SUFFIX
+        parse_object_name_suffix(scope.cluster_name, claim_ref.namespace) == objects.SCRATCH_NAMESPACE_SUFFIX
     )
 
 

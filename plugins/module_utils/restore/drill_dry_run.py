@@ -17,6 +17,7 @@ from ..definition.settings import ClusterSpec
 from ..errors import Conflict, Forbidden, InvalidObject, Refused
 from ..k8s.client import Kube
 from ..k8s.namespace_limits import is_quota_error
+from ..records.manifest import Manifest
 from ..server.profiles import Profile
 from . import objects
 from .objects import DrillJournal
@@ -30,7 +31,7 @@ NAMESPACE_IN_USE_HINT = (
 
 def check_drill_objects_can_be_created(
     kube: Kube,
-    manifest: Object,
+    manifest: Manifest,
     profile: Profile,
     journal: DrillJournal,
     mover: DataMoverConfig,
@@ -114,7 +115,7 @@ def adapt_object_for_dry_run(obj: Object, journal: DrillJournal) -> Object:
 
 
 def build_sample_drill_objects(
-    manifest: Object, profile: Profile, journal: DrillJournal, statefulset: Object
+    manifest: Manifest, profile: Profile, journal: DrillJournal, statefulset: Object
 ) -> list[Object]:
     """Return samples of the objects that a drill (restore test) creates, for a server-side dry run.
 

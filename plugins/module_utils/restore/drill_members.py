@@ -9,7 +9,6 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
-from ..backup import manifests
 from ..backup.gaps import format_member_list
 from ..cluster import evaluation
 from ..cluster.blocked_proxy import find_blocked_proxy_code
@@ -26,6 +25,7 @@ from ..k8s.openshift import fit_statefulset_to_namespace
 from ..k8s.storage.volume_specs import build_pv_reservation_patch
 from ..k8s.storage.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
 from ..operation.model import MAX_COUNTED_GAP_SECONDS
+from ..records.manifest import Manifest
 from ..server.calls import KeyValueClient, read_member_records
 from ..server.profiles import Profile
 from ..server.protocol import MalformedReply
@@ -49,7 +49,7 @@ class RestoreTester:
 
     kube: Kube
     profile: Profile
-    manifest: Object
+    manifest: Manifest
     journal: DrillJournal
     volume_restorer: VolumeRestorer
     health_limits: HealthLimits
@@ -95,7 +95,7 @@ class RestoreTester:
         self._create_object_with_drill_labels(
             objects.build_drill_network_policy(self.scratch_namespace, self.drill_labels, api_server_peers)
         )
-        first_ordinals = manifests.read_restore_layout(self.manifest).start_first or journal.ordinals
+        first_ordinals = self.manifest.layout.start_first or journal.ordinals
         delayed_ordinals = sorted(self.volumes_by_ordinal.keys() - set(first_ordinals))
         for ordinal, volume_name in sorted(self.volumes_by_ordinal.items()):
             self._move_volume_to_member_pvc(ordinal, volume_name, delay_binding=ordinal in delayed_ordinals)
@@ -127,7 +127,7 @@ class RestoreTester:
             f"starting {journal.replicas} test members in namespace {self.scratch_namespace}; they are"
             " isolated from the production members"
         )
-        if not manifests.read_record_digest(self.manifest):
+        if not self.manifest.record_digest:
             self.log(verify.CONTENT_NOT_RECORDED_MESSAGE)
         if delayed_ordinals:
             self._wait_until_first_members_catch_up()
@@ -255,7 +255,7 @@ class RestoreTester:
             )
             if have_first_members_caught_up(observer, self.manifest):
                 return
-        first_members = format_member_list(manifests.read_restore_layout(self.manifest).start_first)
+        first_members = format_member_list(self.manifest.layout.start_first)
         message = (
             f"Backup {self.journal.backup} did not produce a healthy test cluster: {first_members} did not"
             " start or did not catch up."
@@ -335,9 +335,9 @@ class RestoreTester:
         raft_failures = verify.check_raft_state(self.manifest, observation, health, target_indexes)
         if raft_failures:
             return raft_failures
-        marker = self.manifest.get("canary")  # a backup made for a quorum recovery has no marker
+        marker = self.manifest.canary  # a backup made for a quorum recovery has no marker
         return (
-            verify.check_members_return_test_value(marker, self._read_test_key_from_members())
+            verify.check_members_return_test_value(marker, self._read_test_key_from_members(marker.key))
             if marker
             else ()
         ) or self._check_for_missing_records()
@@ -347,10 +347,10 @@ class RestoreTester:
 
         No client can write to the test members, so the check is not repeated once it has passed.
         """
-        backup_digest = manifests.read_record_digest(self.manifest)
+        backup_digest = self.manifest.record_digest
         if self.records_verified or not backup_digest:
             return ()
-        cutoff = manifests.read_session_cutoff(self.manifest)
+        cutoff = self.manifest.session_cutoff
         records_by_ordinal = {}
         for ordinal in self.journal.ordinals:
             pod_name = f"{self.journal.name}-{ordinal}"
@@ -363,13 +363,12 @@ class RestoreTester:
         self.records_verified = not failures
         return failures
 
-    def _read_test_key_from_members(self) -> dict[int, str | None]:
+    def _read_test_key_from_members(self, key: str) -> dict[int, str | None]:
         """Read the test key that was written just before the backup from each test member.
 
         Return the values by member ordinal. A value is None if the request failed.
         """
         kv_client = KeyValueClient(self.kube, self.scratch_namespace, self.profile)
-        key = self.manifest["canary"]["key"]
         values: dict[int, str | None] = {}
         for ordinal in self.journal.ordinals:
             pod_name = f"{self.journal.name}-{ordinal}"

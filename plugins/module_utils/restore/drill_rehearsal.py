@@ -61,7 +61,7 @@ def _read_messages(
     tester.log("starting a test broker, without connectors, on the copy of the broker's volume")
     try:
         drill_broker.start(servers, tester.journal, settings, tester.prepare_for_broker(), is_low_cpu)
-        drill_broker.check_end_offsets(servers, manifests.read_broker_offsets(tester.manifest))
+        drill_broker.check_end_offsets(servers, tester.manifest.broker_offsets)
         topics = drill_broker.choose_topics(servers)
         count = drill_broker.count_readable_topics(servers, topics)
     except CheckFailed as error:

@@ -17,6 +17,7 @@ from ..k8s.rbac import needs
 from ..operation.last_runs import run_and_record_result
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.lock import ClusterLock
+from ..records.signed_manifest import sign_restore_test_record
 from . import (
     backup_source,
     drill,
@@ -50,8 +51,8 @@ def _test_backup(ctx: ModuleContext) -> dict[str, t.Any]:
     backup, problem_code = backup_source.find_backup(
         ctx, ctx.params["backup_id"], backup_source.BackupSearch(keys), progress
     )
+    raise_first(plan.check_manifest_usable(backup, problem_code))
     profile = plan.resolve_server_profile(backup.manifest, ctx.params["profile"])
-    raise_first(plan.check_manifest_usable(backup.id, problem_code, plan.RestoreOptions(profile)))
     raise_first(plan.check_server_profile_matches_backup(backup.manifest, profile))
     raise_first(manifest_objects.check_for_unexpected_objects(backup.manifest, ctx.name))
     objects.read_member_hostnames(backup.manifest, profile)
@@ -87,12 +88,10 @@ def _test_backup(ctx: ModuleContext) -> dict[str, t.Any]:
     started_at = time.monotonic()
     ctx.take_lease()
     result |= drill.run_restore_test(ctx, scope, profile, manifest, choice, is_low_cpu)
-    if manifests.has_differing_members(backup.manifest):
+    if backup.manifest.difference:
         result["proven"] = ""  # it says nothing about the usable backups
     elif keys:  # always true here: without a signing key, the backup was rejected above
-        store.save_restore_test_record(
-            backup, manifests.sign_restore_test_record(backup.id, result["proven"], keys[0])
-        )
+        store.save_restore_test_record(backup, sign_restore_test_record(backup.id, result["proven"], keys[0]))
     result["summary"] = (
         f"Backup {backup.id} passed the restore test{upgrade}. The test cluster was deleted afterwards."
     )

@@ -7,19 +7,19 @@
 
 from __future__ import annotations
 
-from ..aliases import Object
-from ..backup import layout, manifests
+from ..backup import layout
 from ..cluster.observe import Observer
+from ..records.manifest import Manifest
 
 
-def have_first_members_caught_up(observer: Observer, manifest: Object) -> bool:
+def have_first_members_caught_up(observer: Observer, manifest: Manifest) -> bool:
     """Return whether the members that a restore starts first have caught up with the longest raft log.
 
     The other members must not start before then.
     """
     log_ends = []
-    for ordinal in manifests.read_restore_layout(manifest).start_first:
+    for ordinal in manifest.layout.start_first:
         views, _failure = observer.read_raft_status(f"{observer.name}-{ordinal}")
         log_ends.append({group: view.last_log or 0 for group, view in views.items()} if views else None)
-    longest = {group: at_most for group, (_at_least, at_most) in manifest["layout"]["longest"].items()}
+    longest = {group: at_most for group, (_at_least, at_most) in manifest.layout.longest.items()}
     return layout.have_first_members_caught_up(log_ends, longest)

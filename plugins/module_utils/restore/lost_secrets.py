@@ -12,7 +12,6 @@ import typing as t
 
 from ..aliases import Object
 from ..backup import stored_secrets
-from ..backup.manifests import BackupRef
 from ..backup.stored_secrets import ADMIN, TLS, SecretData, SecretsUnavailable
 from ..cluster import names
 from ..cluster.model import Reason
@@ -21,6 +20,8 @@ from ..copies.job_runner import JobRunner
 from ..definition import admin_credentials, admin_secret
 from ..definition.settings import ClusterSpec
 from ..errors import end_sentence
+from ..records.manifest import Manifest
+from ..records.names import BackupRef
 from . import broker_certificate, manifest_objects
 from .broker_certificate import CertificatePlan
 
@@ -31,16 +32,18 @@ DAMAGED = "the backup's copy is damaged, too large or was replaced"
 class SecretsPlan(t.NamedTuple):
     """The Secrets that a restore writes, and what the user must know about them."""
 
-    manifest: (
-        Object  # with the administrator's Secrets among its objects, so it must never be stored or shown
-    )
+    manifest: Manifest  # has the administrator's Secrets, so it must never be stored or shown
     lines: list[str]
     warnings: list[Reason]
     certificate: CertificatePlan = CertificatePlan()
 
 
 def plan_secrets(
-    ctx: ModuleContext, runner: JobRunner, cluster: ClusterSpec, manifest: Object, statefulset: Object | None
+    ctx: ModuleContext,
+    runner: JobRunner,
+    cluster: ClusterSpec,
+    manifest: Manifest,
+    statefulset: Object | None,
 ) -> SecretsPlan:
     """Read the lost Secrets from the repository if it has them, and return the plan.
 
@@ -56,7 +59,7 @@ def plan_secrets(
     causes = {kind: DAMAGED if kind in kinds else NOT_STORED for kind in is_needed}
     try:
         if kinds:
-            ref = BackupRef(ctx.namespace, ctx.name, manifest["id"])
+            ref = BackupRef(ctx.namespace, ctx.name, manifest.id)
             data = stored_secrets.read_secrets(runner, ref, manifest, kinds)
     except SecretsUnavailable as error:
         causes |= dict.fromkeys(kinds, str(error))

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import copy
 import typing as t
+from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster import names
@@ -22,7 +23,8 @@ from ..k8s.objects import get_annotations
 from ..k8s.pod_references import find_configmap_and_secret_references
 from ..nodes import spread
 from ..operation.client_access import build_patch_to_block_clients
-from .journal import RestoreJournal
+from ..records.journal import RestoreJournal
+from ..records.manifest import Manifest
 
 CREATION_ORDER = ("Secret", "ConfigMap", "Service", "PodDisruptionBudget", "NetworkPolicy", "StatefulSet")
 API_VERSIONS = {  # for every kind that a backup stores
@@ -37,12 +39,12 @@ API_VERSIONS = {  # for every kind that a backup stores
 TAMPERED_MANIFEST_HINT = "Do not restore this backup: its manifest was tampered with. Use a different backup."
 
 
-def check_for_unexpected_objects(manifest: t.Mapping[str, t.Any], cluster_name: str) -> list[Refused]:
+def check_for_unexpected_objects(manifest: Manifest, cluster_name: str) -> list[Refused]:
     """Return an error for each object in the backup manifest that does not belong to this cluster.
 
     A genuine backup never contains such an object. A StatefulSet with a newer layout is an error too.
     """
-    if not all(map(_is_well_formed_object, manifest["objects"])):
+    if not all(map(_is_well_formed_object, manifest.objects)):
         return [
             Refused(
                 "object_foreign",
@@ -53,7 +55,7 @@ def check_for_unexpected_objects(manifest: t.Mapping[str, t.Any], cluster_name: 
 
     allowed_names = _list_allowed_object_names_by_kind(manifest, cluster_name)
     refusals = []
-    for obj in manifest["objects"]:
+    for obj in manifest.objects:
         kind = str(obj.get("kind"))
         name = str(obj["metadata"].get("name"))
         if obj.get("apiVersion") != API_VERSIONS.get(kind) or name not in allowed_names.get(kind, ()):
@@ -80,13 +82,11 @@ def _is_well_formed_object(obj: t.Any) -> bool:
         return False
 
 
-def _list_allowed_object_names_by_kind(
-    manifest: t.Mapping[str, t.Any], cluster_name: str
-) -> dict[str, set[str]]:
+def _list_allowed_object_names_by_kind(manifest: Manifest, cluster_name: str) -> dict[str, set[str]]:
     """Return, for each kind, the names of the objects that a backup of this cluster can contain."""
     config_map_names = {f"{cluster_name}-config"}
     service_names = {cluster_name}
-    for obj in manifest["objects"]:
+    for obj in manifest.objects:
         spec = obj.get("spec") or {}
         is_cluster_statefulset = (obj.get("kind"), obj["metadata"].get("name")) == (
             "StatefulSet",
@@ -106,12 +106,12 @@ def _list_allowed_object_names_by_kind(
     return {"ConfigMap": config_map_names, "Service": service_names, **named_after_cluster}
 
 
-def find_statefulset(manifest: t.Mapping[str, t.Any]) -> Object | None:
+def find_statefulset(manifest: Manifest) -> Object | None:
     """Return the StatefulSet that is saved in the backup manifest, or None if there is none."""
-    return next((obj for obj in manifest["objects"] if obj["kind"] == "StatefulSet"), None)
+    return next((obj for obj in manifest.objects if obj["kind"] == "StatefulSet"), None)
 
 
-def add_missing_services(manifest: Object, cluster_spec: ClusterSpec) -> Object:
+def add_missing_services(manifest: Manifest, cluster_spec: ClusterSpec) -> Manifest:
     """Add any of the cluster's standard Services that the backup manifest lacks, and return the result.
 
     Without this, a Service that was deleted before the backup would never be recreated. Nothing is added if
@@ -120,15 +120,13 @@ def add_missing_services(manifest: Object, cluster_spec: ClusterSpec) -> Object:
     statefulset = find_statefulset(manifest)
     if statefulset is None or names.PROFILE_ANNOTATION not in get_annotations(statefulset):
         return manifest
-    saved_names = {obj["metadata"]["name"] for obj in manifest["objects"] if obj["kind"] == "Service"}
+    saved_names = {obj["metadata"]["name"] for obj in manifest.objects if obj["kind"] == "Service"}
     missing_services = [
         service
         for service in network.build_services(cluster_spec)
         if service["metadata"]["name"] not in saved_names
     ]
-    return (
-        {**manifest, "objects": [*manifest["objects"], *missing_services]} if missing_services else manifest
-    )
+    return replace(manifest, objects=[*manifest.objects, *missing_services])
 
 
 def list_pod_privileges(template: Object) -> frozenset[str]:
@@ -187,16 +185,16 @@ def check_for_added_privileges(obj: Object, current_statefulset: Object | None =
     return [Refused("pod_privileged", message, hint)]
 
 
-def index_objects_by_kind_and_name(manifest: t.Mapping[str, t.Any]) -> dict[str, Object]:
+def index_objects_by_kind_and_name(manifest: Manifest) -> dict[str, Object]:
     """Return the backup manifest's objects, keyed by ``kind/name``, in the order in which to create them."""
     index = {}
-    for obj in sorted(manifest["objects"], key=lambda obj: CREATION_ORDER.index(obj["kind"])):
+    for obj in sorted(manifest.objects, key=lambda obj: CREATION_ORDER.index(obj["kind"])):
         name = obj["metadata"]["name"]
         index[f"{obj['kind']}/{name}"] = obj
     return index
 
 
-def list_required_objects(manifest: t.Mapping[str, t.Any], current_statefulset: Object | None) -> list[str]:
+def list_required_objects(manifest: Manifest, current_statefulset: Object | None) -> list[str]:
     """Return the objects from the backup manifest that must exist after the restore, as ``kind/name``.
 
     If the StatefulSet still exists, a ConfigMap is required only if that StatefulSet references it.

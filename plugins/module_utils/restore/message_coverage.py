@@ -6,42 +6,42 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
-from ..backup import coverage, gaps, manifests
+from ..backup import coverage, gaps
 from ..cluster.model import Reason
+from ..records.manifest import Manifest
 from ..server.shards import Shard
 from . import verify
 
 
-def list_message_loss_warnings(manifest: Object, current_shards: t.Sequence[Shard] | None) -> list[Reason]:
+def list_message_loss_warnings(manifest: Manifest, current_shards: t.Sequence[Shard] | None) -> list[Reason]:
     """Return warnings about the broker messages that this backup cannot restore.
 
     :param current_shards: the message shards that the cluster has now; None if they are unknown. They are
         used only for a backup of a single volume, because the manifest of such a backup lists no shards.
     """
     warnings = gaps.list_message_loss_warnings(manifest)
-    if manifests.has_all_volumes(manifest) or not warnings:
+    if manifest.has_all_volumes or not warnings:
         return warnings
     summary = None
     if current_shards is not None:
         summary = coverage.summarize_shard_coverage(
-            current_shards, verify.read_member_identities(manifest), {manifest["source"]["id"]}
+            current_shards, verify.read_member_identities(manifest), {manifest.source.id}
         )
     return warnings + gaps.warn_about_uncovered_shards(summary)
 
 
-def format_plan_lines(manifest: Object, warnings: t.Iterable[Reason]) -> list[str]:
+def format_plan_lines(manifest: Manifest, warnings: t.Iterable[Reason]) -> list[str]:
     """Return restore plan lines that say which broker messages are restored and which members start first."""
     lines = []
-    has_shards = manifests.has_all_volumes(manifest) and manifests.can_store_messages(manifest)
-    if has_shards and not coverage.omits_all_messages(manifest["shards"]):
-        shard_count = sum(row["shards"] for row in (manifest["shards"] or {}).get("covered", ()))
-        shards = f"{shard_count} shards" if manifest["shards"] else "the shards"
+    has_shards = manifest.has_all_volumes and manifest.can_store_messages
+    summary = manifest.shards
+    if has_shards and not (summary and summary.omits_all_messages):
+        shards = f"{sum(row.shards for row in summary.covered)} shards" if summary else "the shards"
         lines.append(
             f"messages: {shards} will be reset to the time of the backup, so messages that"
             " were published after the backup will be lost"
         )
-    if first_ordinals := manifests.read_restore_layout(manifest).start_first:
+    if first_ordinals := manifest.layout.start_first:
         lines.append(
             f"{gaps.format_member_list(first_ordinals)} start first, because one of them has the longest"
             " raft log and must become the leader"

@@ -11,9 +11,9 @@ from ..cluster import names, pvc_findings
 from ..cluster.model import Pod, Pvc, Reason, StatefulSetView
 from ..operation import model
 from ..operation.model import Hold, Wait
+from ..records.journal import RestoreJournal
 from ..timing import Timing
 from ..volumes.model import PersistentVolumeView
-from .journal import RestoreJournal
 
 # The states of the members' NetworkPolicy: as the user configured it, blocking clients, or missing.
 POLICY_OPEN, POLICY_RESTRICTED, POLICY_MISSING = "open", "narrow", "none"

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import copy
 import typing as t
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ..aliases import Object
 from ..backup import manifests
@@ -30,20 +30,24 @@ from ..k8s.quantities import parse_quantity
 from ..k8s.security import OPENSHIFT_SCC_ANNOTATION_PREFIX
 from ..k8s.storage.volume_specs import build_pvc
 from ..operation.pod_specs import disable_mesh_injection
+from ..records.formats import to_json_value
+from ..records.journal import JournalBroker, PvcSettings, RestoreJournal, SavedPvc
+from ..records.manifest import Manifest
+from ..records.names import STATEFULSET_LABEL, build_object_name, build_restore_labels
+from ..records.volumes import Volume
 from ..server.profiles import Profile
 from ..volumes import data_annotations, member_pvcs
 from ..volumes.kept import build_replacement_annotation
 from . import verify
-from .journal import RestoreJournal, build_restore_labels
 
 
-def build_pvc_settings(manifest: t.Mapping[str, t.Any], statefulset: Object, template_name: str) -> Object:
+def build_pvc_settings(manifest: Manifest, statefulset: Object, template_name: str) -> PvcSettings:
     """Return the size, StorageClass, access mode and labels for the PVCs that a restore creates.
 
     The settings come from the StatefulSet's volumeClaimTemplate. The size is larger than the template's if
     the backup needs more space.
     """
-    source = manifest["source"]
+    source = manifest.source
     template_spec: Object = {}
     for template in statefulset["spec"]["volumeClaimTemplates"]:
         if template["metadata"]["name"] == template_name:
@@ -51,36 +55,33 @@ def build_pvc_settings(manifest: t.Mapping[str, t.Any], statefulset: Object, tem
             break
 
     sizes = [template_spec.get("resources", {}).get("requests", {}).get("storage", "0")]
-    sizes += map(get_saved_size, manifests.list_member_volumes(manifest))
-    access_modes = template_spec.get("accessModes") or [source["mode"] or "ReadWriteOnce"]
-    return {
-        "size": max(sizes, key=parse_quantity),
-        "class": template_spec.get("storageClassName", source["class"]),
-        "mode": access_modes[0],
-        "labels": statefulset["spec"]["selector"].get("matchLabels", {}),
-    }
-
-
-def get_saved_size(volume: Object) -> str:
-    """Return the size that a volume had when it was backed up."""
-    _method, location = manifests.read_storage_location(volume)
-    pvc = volume["source"]
-    return str(
-        max(pvc["size"], pvc.get("capacity") or "0", str(location.get("size") or 0), key=parse_quantity)
+    sizes += map(get_saved_size, manifest.member_volumes)
+    access_modes = template_spec.get("accessModes") or [source.mode or "ReadWriteOnce"]
+    return PvcSettings(
+        size=max(sizes, key=parse_quantity),
+        class_name=template_spec.get("storageClassName", source.class_name),
+        mode=access_modes[0],
+        labels=statefulset["spec"]["selector"].get("matchLabels", {}),
     )
 
 
-def build_broker_entry(manifest: Object, member_settings: Object) -> Object:
-    """Return the journal's field ``broker`` for the backup's broker; empty if the backup has none.
+def get_saved_size(volume: Volume) -> str:
+    """Return the size that a volume had when it was backed up."""
+    pvc = volume.source
+    return max(pvc.size, pvc.capacity or "0", str(volume.location.size), key=parse_quantity)
+
+
+def build_broker_entry(manifest: Manifest, member_settings: PvcSettings) -> JournalBroker | None:
+    """Return the journal's field ``broker`` for the backup's broker; None if the backup has none.
 
     :param member_settings: the result of ``build_pvc_settings``, whose StorageClass the broker shares.
     """
     settings = manifests.read_broker_settings(manifest)
     if settings is None:
-        return {}
-    labels = {**build_selector_labels(settings.name), BROKER_LABEL: manifest["cluster"]["name"]}
-    size = get_saved_size(manifests.find_volume_for_member(manifest, BROKER_ID))
-    return {"name": settings.name, "like": {**member_settings, "size": size, "labels": labels}}
+        return None
+    labels = {**build_selector_labels(settings.name), BROKER_LABEL: manifest.cluster.name}
+    size = get_saved_size(manifest.find_volume_for_member(BROKER_ID))
+    return JournalBroker(settings.name, replace(member_settings, size=size, labels=labels))
 
 
 def build_staging_pvc(journal: RestoreJournal, ordinal: int, snapshot_name: str) -> Object:
@@ -92,7 +93,7 @@ def build_staging_pvc(journal: RestoreJournal, ordinal: int, snapshot_name: str)
         journal.namespace,
         journal.staging_pvc_name(ordinal),
         journal.labels,
-        journal.get_pvc_settings(ordinal),
+        to_json_value(journal.get_pvc_settings(ordinal)),
         snapshot_name,
     )
 
@@ -105,28 +106,21 @@ def build_pvc_for_volume(journal: RestoreJournal, ordinal: int, volume_name: str
     """
     pvc_name = journal.member_pvc_name(ordinal)
     settings = journal.get_pvc_settings(ordinal)
-    pvc = build_pvc(journal.namespace, pvc_name, settings["labels"], settings)
+    pvc = build_pvc(journal.namespace, pvc_name, settings.labels, to_json_value(settings))
     original = journal.old.get(ordinal)
     if original is not None and original.volume == volume_name:
-        pvc["spec"] = original.pvc["spec"]
-        pvc["metadata"]["labels"] = original.pvc.get("labels", {})
-        if original.pvc.get("wrote"):
-            pvc["metadata"]["annotations"] = {
-                data_annotations.DATA_ANNOTATION_KEY: str(original.pvc["wrote"])
-            }
-    return member_pvcs.build_member_pvc(pvc, settings.get("guarded") is True, volume_name)
+        pvc["spec"] = original.pvc.spec
+        pvc["metadata"]["labels"] = original.pvc.labels
+        if original.pvc.wrote:
+            pvc["metadata"]["annotations"] = {data_annotations.DATA_ANNOTATION_KEY: original.pvc.wrote}
+    return member_pvcs.build_member_pvc(pvc, settings.guarded, volume_name)
 
 
-def summarize_pvc_for_journal(pvc: Object) -> Object:
+def summarize_pvc_for_journal(pvc: Object) -> SavedPvc:
     """Return the parts of a PVC that the journal stores, so that a rollback can recreate the PVC."""
     metadata = pvc["metadata"]
     data_annotation = (metadata.get("annotations") or {}).get(data_annotations.DATA_ANNOTATION_KEY, "")
-    return {
-        "uid": metadata["uid"],
-        "labels": metadata.get("labels", {}),
-        "wrote": data_annotation,
-        "spec": pvc["spec"],
-    }
+    return SavedPvc(metadata["uid"], pvc["spec"], metadata.get("labels", {}), data_annotation)
 
 
 def build_label_patch_for_original_volume(
@@ -168,7 +162,7 @@ class DrillJournal(RestoreJournal):
 
     def staging_pvc_name(self, ordinal: int) -> str:
         """Return the name of the temporary PVC into which the test member's data is restored first."""
-        return self.backup_ref.object_name(f"d{ordinal}{self.like.get('name_suffix', '')}")
+        return self.backup_ref.object_name(f"d{ordinal}{self.like.name_suffix}")
 
 
 def build_drill_labels(namespace: str, name: str) -> dict[str, str]:
@@ -176,7 +170,7 @@ def build_drill_labels(namespace: str, name: str) -> dict[str, str]:
 
     The labels that mark the objects of a backup or of a real restore are not included.
     """
-    return {manifests.STATEFULSET_LABEL: name, DRILL_LABEL: namespace}
+    return {STATEFULSET_LABEL: name, DRILL_LABEL: namespace}
 
 
 def build_drill_label_selector(namespace: str, name: str) -> str:
@@ -186,10 +180,10 @@ def build_drill_label_selector(namespace: str, name: str) -> str:
 
 def build_scratch_namespace_name(name: str, backup_id: str) -> str:
     """Return the name of the temporary namespace that a drill (restore test) creates."""
-    return manifests.build_object_name(name, backup_id, SCRATCH_NAMESPACE_SUFFIX)
+    return build_object_name(name, backup_id, SCRATCH_NAMESPACE_SUFFIX)
 
 
-def read_member_hostnames(manifest: t.Mapping[str, t.Any], profile: Profile) -> dict[int, str]:
+def read_member_hostnames(manifest: Manifest, profile: Profile) -> dict[int, str]:
     """Return each member's hostname from the backup's raft membership, by ordinal.
 
     A restore test uses the pods' hosts file to redirect these hostnames to the test members.
@@ -317,12 +311,12 @@ def build_drill_secret(secret: Object, namespace: str, drill_labels: t.Mapping[s
     return {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, **content}
 
 
-def build_drill_config_maps(manifest: t.Mapping[str, t.Any], namespace: str) -> list[Object]:
+def build_drill_config_maps(manifest: Manifest, namespace: str) -> list[Object]:
     """Return copies of the backup's ConfigMaps for the namespace of a drill (restore test).
 
     The production hostnames in the ConfigMaps are not changed.
     """
-    config_maps = [copy.deepcopy(obj) for obj in manifest["objects"] if obj["kind"] == "ConfigMap"]
+    config_maps = [copy.deepcopy(obj) for obj in manifest.objects if obj["kind"] == "ConfigMap"]
     for config_map in config_maps:
         config_map["metadata"]["namespace"] = namespace
     return config_maps
@@ -372,6 +366,8 @@ def build_drill_statefulset(
 def build_drill_member_pvc(namespace: str, journal: RestoreJournal, ordinal: int, volume_name: str) -> Object:
     """Return the PVC through which a test member mounts its restored volume."""
     labels = build_drill_labels(journal.namespace, journal.name)
-    pvc = build_pvc(namespace, journal.member_pvc_name(ordinal), labels, journal.get_pvc_settings(ordinal))
+    pvc = build_pvc(
+        namespace, journal.member_pvc_name(ordinal), labels, to_json_value(journal.get_pvc_settings(ordinal))
+    )
     pvc["spec"]["volumeName"] = volume_name
     return pvc

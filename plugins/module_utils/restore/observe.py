@@ -10,7 +10,6 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
-from ..backup import manifests
 from ..cluster import broker_outage, evaluation, pvc_holders, views
 from ..cluster import names as cluster_names
 from ..cluster.managed_broker import Broker, find_managed_broker
@@ -24,6 +23,8 @@ from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..k8s.objects import get_owner_uids
 from ..k8s.storage import locations
 from ..operation import client_access
+from ..records.journal import OriginalPvc, RestoreJournal
+from ..records.manifest import Manifest, Marker
 from ..server.calls import KeyValueClient, read_member_records
 from ..server.profiles import Profile
 from ..server.protocol import MalformedReply
@@ -31,7 +32,7 @@ from ..volumes.model import parse_persistent_volume
 from . import journal as restore_journal
 from . import manifest_objects, objects, unfinished_update, verify
 from .first_members import have_first_members_caught_up
-from .journal import JournalSigner, OriginalPvc, RestoreJournal
+from .journal import JournalSigner
 from .model import (
     POLICY_MISSING,
     POLICY_OPEN,
@@ -67,7 +68,7 @@ class RestoreObserver:
     cluster_observer: Observer
     health_limits: HealthLimits
     kv_client: KeyValueClient
-    manifest: Object
+    manifest: Manifest | None  # None for a rollback
     signer: JournalSigner
     raw_objects: RawApiObjects = field(default_factory=RawApiObjects)
     _target_log_indexes: dict[str, int] = field(default_factory=dict)
@@ -179,6 +180,8 @@ class RestoreObserver:
 
     def list_missing_objects(self) -> tuple[str, ...]:
         """Return the missing objects that must be recreated from the backup manifest, as ``kind/name``."""
+        if self.manifest is None:
+            return ()
         missing = []
         for kind_and_name in manifest_objects.list_required_objects(
             self.manifest, self.raw_objects.statefulset
@@ -335,18 +338,20 @@ class RestoreObserver:
             return state
 
         is_fully_scaled = state.sts is not None and state.sts.replicas == journal.replicas
-        if journal.opened or journal.back:
+        if journal.opened or journal.back or self.manifest is None:
             return state
         if is_fully_scaled:
-            return replace(state, verification_failures=self._find_verification_failures(journal))
-        if state.pod_names and manifests.read_restore_layout(self.manifest).start_first:
+            return replace(
+                state, verification_failures=self._find_verification_failures(journal, self.manifest)
+            )
+        if state.pod_names and self.manifest.layout.start_first:
             return replace(
                 state,
                 first_members_caught_up=have_first_members_caught_up(self.cluster_observer, self.manifest),
             )
         return state
 
-    def _find_verification_failures(self, journal: RestoreJournal) -> tuple[Reason, ...]:
+    def _find_verification_failures(self, journal: RestoreJournal, manifest: Manifest) -> tuple[Reason, ...]:
         """Compare the restored members with the backup, and return the failures; empty if there are none.
 
         The checks run in this order and stop at the first check that fails:
@@ -360,21 +365,21 @@ class RestoreObserver:
         health = evaluation.evaluate_health(observation, self.health_limits)
         if health.healthy and not self._target_log_indexes:
             self._target_log_indexes = verify.read_leader_log_indexes(observation, health)
-        failures = verify.check_raft_state(self.manifest, observation, health, self._target_log_indexes)
+        failures = verify.check_raft_state(manifest, observation, health, self._target_log_indexes)
         if failures:
             return failures
 
         pod_names = {member.ordinal: f"{journal.name}-{member.ordinal}" for member in observation.members}
-        marker = self.manifest.get("canary")
+        marker = manifest.canary
         if marker:
             failures = verify.check_members_return_test_value(
-                marker, self._read_key_from_members(pod_names, marker["key"])
+                marker, self._read_key_from_members(pod_names, marker.key)
             )
             if failures:
                 return failures
 
         if not self._test_write_value:
-            failures = self._check_for_missing_records(pod_names)
+            failures = self._check_for_missing_records(pod_names, manifest)
             if failures:
                 return failures
             try:
@@ -383,27 +388,29 @@ class RestoreObserver:
                 return (Reason(exc.reason, str(exc)),)
             self._test_write_value = journal.run
         return verify.check_members_return_test_value(
-            {"key": TEST_WRITE_KEY, "value": journal.run},
+            Marker(TEST_WRITE_KEY, journal.run),
             self._read_key_from_members(pod_names, TEST_WRITE_KEY),
         )
 
-    def _check_for_missing_records(self, pod_names: t.Mapping[int, str]) -> tuple[Reason, ...]:
+    def _check_for_missing_records(
+        self, pod_names: t.Mapping[int, str], manifest: Manifest
+    ) -> tuple[Reason, ...]:
         """Return a failure for each member that lacks some of the records in the backup.
 
         Extra records are not a failure, because they have two harmless causes. An earlier run may have
         written a test key, and clients can write if the Kubernetes cluster does not enforce NetworkPolicies.
         """
-        backup_digest = manifests.read_record_digest(self.manifest)
+        backup_digest = manifest.record_digest
         if not backup_digest:
             return ()
         observer = self.cluster_observer
-        cutoff = manifests.read_session_cutoff(self.manifest)
+        cutoff = manifest.session_cutoff
         records_by_ordinal = {}
         for ordinal, pod_name in pod_names.items():
             records_by_ordinal[ordinal] = read_member_records(
                 self.kube, observer.namespace, pod_name, observer.profile, backup_digest, cutoff
             )
-        return verify.check_for_missing_records(self.manifest, records_by_ordinal, no_writes_since=False)
+        return verify.check_for_missing_records(manifest, records_by_ordinal, no_writes_since=False)
 
     def _read_key_from_members(self, pod_names: t.Mapping[int, str], key: str) -> dict[int, str | None]:
         """Return each member's value for the key, by ordinal. The value is None if the request failed."""
@@ -433,13 +440,13 @@ def _list_temporary_objects(labelled_objects: t.Iterable[Object], journal: Resto
 
 
 def read_template_after_update(
-    kube: Kube, statefulset: Object, profile: Profile, manifest: Object
+    kube: Kube, statefulset: Object, profile: Profile, manifest: Manifest | None
 ) -> Object | None:
     """Return the pod template with which the restore ends an unfinished update; None if there is none."""
     if not manifest or not unfinished_update.is_updating(statefulset):  # a rollback has no manifest
         return None
     revisions = kube.list_objects("ControllerRevision", statefulset["metadata"]["namespace"]).items
-    return unfinished_update.choose_template(statefulset, revisions, profile, manifest["cluster"]["image"])
+    return unfinished_update.choose_template(statefulset, revisions, profile, manifest.cluster.image)
 
 
 def _list_helper_pods(pods: list[Object], statefulset: Object | None) -> t.Iterator[Pod]:

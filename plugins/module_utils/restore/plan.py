@@ -8,8 +8,8 @@ import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Object
-from ..backup import manifests
 from ..backup.gaps import format_member_list
+from ..backup.manifests import StoredBackup
 from ..cluster.image_facts import ImageFacts
 from ..cluster.names import (
     AUTO_PROFILE,
@@ -24,19 +24,20 @@ from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_
 from ..k8s.storage.volume_commands import format_delete_pv_command
 from ..operation.member_progress import format_wait_or_stop_line
 from ..operation.model import Hold, Wait
+from ..records.journal import RestoreJournal
+from ..records.manifest import Manifest
+from ..records.names import parse_object_name_suffix
+from ..records.signed_manifest import Defect
+from ..records.volumes import OpenedGroup
 from ..report.formatting import BACKUP_GRADE_LABELS
 from ..server.profiles import PROFILES, Profile
-from ..untrusted import is_dict_with_value_types
 from ..volumes.model import EBS_PROVISIONERS
 from . import manifest_objects, model, objects, verify
-from .journal import RestoreJournal
 from .model import RestoreState
 from .unfinished_update import is_scaled_in_by_operation
 
 # Reason code -> a clause that follows "Cannot use backup ID: ".
 MANIFEST_PROBLEM_MESSAGES = {
-    "manifest_damaged": "the backup manifest is damaged or was modified",
-    "manifest_unknown_schema": "the backup manifest has a format that this collection version cannot read",
     "signature_unknown": "there is no signing key to verify the backup manifest",
     "signature_bad": "the backup manifest was signed with a different key, or modified after it was signed",
     "backup_unfinished": "the backup never finished",
@@ -64,21 +65,16 @@ class RestoreOptions:
     """The module options that affect the precondition checks."""
 
     profile: Profile
-    accept_unsigned: bool = False
     is_quorum_recovery: bool = False  # the ``recover`` playbook chose the backup; no user confirmed its ID
 
 
-def resolve_server_profile(manifest: t.Mapping[str, t.Any], requested_name: str) -> Profile:
+def resolve_server_profile(manifest: Manifest, requested_name: str) -> Profile:
     """Return the server profile (the settings for one server version) to use for the restore.
 
     If ``requested_name`` is ``auto``, return the profile with which the backup was made. If the profile's
     name is unknown, return the default profile; a later check then rejects the backup.
     """
-    cluster = manifest.get("cluster")
-    backup_profile_name = (
-        str(cluster["profile"]) if is_dict_with_value_types(cluster, {"profile": str}) else ""
-    )
-    name = backup_profile_name if requested_name == AUTO_PROFILE else requested_name
+    name = manifest.cluster.profile if requested_name == AUTO_PROFILE else requested_name
     profile = PROFILES.get(name, PROFILES[DEFAULT_PROFILE])
     try:
         statefulset = manifest_objects.find_statefulset(manifest)
@@ -87,12 +83,12 @@ def resolve_server_profile(manifest: t.Mapping[str, t.Any], requested_name: str)
         return profile
 
 
-def check_server_profile_matches_backup(manifest: t.Mapping[str, t.Any], profile: Profile) -> list[Refused]:
+def check_server_profile_matches_backup(manifest: Manifest, profile: Profile) -> list[Refused]:
     """Return an error if the backup was made with a different server profile; else an empty list.
 
     A server profile holds the settings for one server version.
     """
-    backup_profile_name = manifest["cluster"]["profile"]
+    backup_profile_name = manifest.cluster.profile
     if backup_profile_name == profile.name:
         return []
     message = (
@@ -102,22 +98,27 @@ def check_server_profile_matches_backup(manifest: t.Mapping[str, t.Any], profile
     return [Refused("other_profile", message)]
 
 
-def check_manifest_usable(backup_id: str, problem_code: str, options: RestoreOptions) -> list[Refused]:
+def check_manifest_usable(
+    backup: StoredBackup, problem_code: str, accept_unsigned: bool = False
+) -> list[Refused]:
     """Return an error if the backup is unusable, for example damaged or unsigned; else an empty list.
 
-    A signature that cannot be verified for lack of a key is accepted if ``options.accept_unsigned`` is set.
+    A signature that cannot be verified for lack of a key is accepted if ``accept_unsigned`` is set.
     Call this function before any other check, because an unusable backup's manifest cannot be trusted.
 
     :param problem_code: the reason code that says what is wrong with the backup; empty if nothing is.
     """
-    if not problem_code or (problem_code == "signature_unknown" and options.accept_unsigned):
+    if not problem_code or (problem_code == "signature_unknown" and accept_unsigned):
         return []
+    content = backup.stored.content
     problem = MANIFEST_PROBLEM_MESSAGES.get(problem_code, problem_code)
-    return [Refused(problem_code, f"Cannot use backup {backup_id}: {problem}.")]
+    if isinstance(content, Defect) and content.code == problem_code:
+        problem = content.text
+    return [Refused(problem_code, f"Cannot use backup {backup.id}: {problem}.")]
 
 
 def check_preconditions(
-    manifest: t.Mapping[str, t.Any], target: TargetClusterState, options: RestoreOptions
+    manifest: Manifest, target: TargetClusterState, options: RestoreOptions
 ) -> list[Refused]:
     """Return every failed precondition. An empty list means that the restore can start."""
     return [
@@ -129,31 +130,31 @@ def check_preconditions(
 
 
 def _check_backup_belongs_to_cluster(
-    manifest: t.Mapping[str, t.Any], target: TargetClusterState, options: RestoreOptions
+    manifest: Manifest, target: TargetClusterState, options: RestoreOptions
 ) -> t.Iterator[Refused]:
     """Yield an error for each mismatch between the backup and the target cluster, such as its name.
 
     The name and namespace must match, because the raft membership in the backup contains the members' DNS
     names. Members that are restored under another name would try to contact the original members.
     """
-    cluster = manifest["cluster"]
+    cluster = manifest.cluster
     if target.is_namespace_terminating:
         yield Refused(
             "namespace_terminating",
             f"Cannot restore into namespace {target.namespace}: it is being deleted.",
             "Wait until the namespace is deleted, then run the playbook again.",
         )
-    if (cluster["namespace"], cluster["name"]) != (target.namespace, target.name):
+    if (cluster.namespace, cluster.name) != (target.namespace, target.name):
         message = (
-            f"Cannot restore a backup of cluster {cluster['namespace']}/{cluster['name']} as"
+            f"Cannot restore a backup of cluster {cluster.namespace}/{cluster.name} as"
             f" {target.namespace}/{target.name}: the name and namespace must stay the same, because the raft"
             " membership in the backup contains the members' original DNS names."
         )
         yield Refused("other_names", message)
-    if options.is_quorum_recovery and manifests.SURVIVOR_KEY not in manifest:
+    if options.is_quorum_recovery and manifest.survivor is None:
         yield Refused(
             "survivor_foreign",
-            f"Cannot use backup {manifest['id']} to recover from a lost quorum: it is an ordinary backup. A"
+            f"Cannot use backup {manifest.id} to recover from a lost quorum: it is an ordinary backup. A"
             " recovery can use only a backup that the recover playbook itself took from the volume of a"
             " member that kept its data.",
         )
@@ -161,10 +162,10 @@ def _check_backup_belongs_to_cluster(
 
 
 def _check_statefulset_can_be_restored(
-    manifest: t.Mapping[str, t.Any], target: TargetClusterState, options: RestoreOptions
+    manifest: Manifest, target: TargetClusterState, options: RestoreOptions
 ) -> t.Iterator[Refused]:
     statefulset = target.statefulset
-    cluster = manifest["cluster"]
+    cluster = manifest.cluster
     if statefulset is None:
         if manifest_objects.find_statefulset(manifest) is None:
             message = (
@@ -172,24 +173,22 @@ def _check_statefulset_can_be_restored(
                 " recreated, because it is not in the backup manifest."
             )
             yield Refused("set_missing", message)
-        for saved_object in manifest["objects"]:
+        for saved_object in manifest.objects:
             yield from manifest_objects.check_for_added_privileges(saved_object)
         return
 
-    for mismatch in check_server_profile_matches(statefulset, cluster["profile"]):
-        message = (
-            f"Cannot restore a backup that was made with server profile {cluster['profile']}. {mismatch}"
-        )
+    for mismatch in check_server_profile_matches(statefulset, cluster.profile):
+        message = f"Cannot restore a backup that was made with server profile {cluster.profile}. {mismatch}"
         yield Refused("other_profile", message)
 
     spec = statefulset["spec"]
     replicas = spec.get("replicas", 1)
-    first_member_count = len(manifests.read_restore_layout(manifest).start_first) if target.is_resuming else 0
+    first_member_count = len(manifest.layout.start_first) if target.is_resuming else 0
     is_temporary = get_annotation(statefulset, "scaling") or is_scaled_in_by_operation(statefulset)
-    if replicas not in (0, first_member_count, cluster["replicas"]) and not is_temporary:
+    if replicas not in (0, first_member_count, cluster.replicas) and not is_temporary:
         message = (
             f"Cannot restore StatefulSet {target.name}: its replica count is {replicas}, but the backup was"
-            f" made with a replica count of {cluster['replicas']}."
+            f" made with a replica count of {cluster.replicas}."
         )
         yield Refused("replicas_differ", message)
     if spec.get("persistentVolumeClaimRetentionPolicy", {}).get("whenScaled") == "Delete":
@@ -209,27 +208,24 @@ def _check_statefulset_can_be_restored(
 
     image = options.profile.find_container(spec["template"]["spec"])["image"]
     facts = ImageFacts.from_statefulset(options.profile, statefulset)
-    yield from facts.check_image_can_read_data(cluster["image"], image)
+    yield from facts.check_image_can_read_data(cluster.image, image)
 
 
-def check_storage_class_and_quota(
-    manifest: t.Mapping[str, t.Any], target: TargetClusterState
-) -> t.Iterator[Refused]:
+def check_storage_class_and_quota(manifest: Manifest, target: TargetClusterState) -> t.Iterator[Refused]:
     """Yield an error if the new PVCs cannot be created from this backup."""
     statefulset = target.statefulset or manifest_objects.find_statefulset(manifest)
     if statefulset is None or not statefulset["spec"].get("volumeClaimTemplates"):
         return
 
     pvc_settings = objects.build_pvc_settings(manifest, statefulset, find_data_pvc_template(statefulset))
-    class_name = pvc_settings["class"]
+    class_name = pvc_settings.class_name
     if class_name and target.storage_class is None:
         hint = "Create the StorageClass, or set ``pc_restore_storage_class`` to one that exists."
         yield Refused(
             "class_missing", f"Cannot restore the backup: StorageClass {class_name} does not exist.", hint
         )
 
-    _method, location = manifests.read_storage_location(manifest)
-    snapshot_driver = location.get("driver")
+    snapshot_driver = manifest.location.driver
     if snapshot_driver and target.storage_class:
         provisioner = target.storage_class.get("provisioner", "")
         if provisioner in EBS_PROVISIONERS:
@@ -241,13 +237,13 @@ def check_storage_class_and_quota(
             )
             yield Refused("driver_differs", message)
 
-    pvc_count = manifest["cluster"]["replicas"]
-    demand = compute_quota_needed_for_pvcs(class_name, pvc_settings["size"], pvc_count)
-    needed = f"{pvc_count} additional PVCs of {pvc_settings['size']}"
-    if broker := objects.build_broker_entry(dict(manifest), pvc_settings):
-        extra = compute_quota_needed_for_pvcs(class_name, broker["like"]["size"], 1)
+    pvc_count = manifest.cluster.replicas
+    demand = compute_quota_needed_for_pvcs(class_name, pvc_settings.size, pvc_count)
+    needed = f"{pvc_count} additional PVCs of {pvc_settings.size}"
+    if (broker := objects.build_broker_entry(manifest, pvc_settings)) and broker.like:
+        extra = compute_quota_needed_for_pvcs(class_name, broker.like.size, 1)
         demand = {resource: amount + extra[resource] for resource, amount in demand.items()}
-        needed += f" and the broker's PVC of {broker['like']['size']}"
+        needed += f" and the broker's PVC of {broker.like.size}"
     for shortage, _amount in find_exceeded_quotas(target.quotas, demand):
         message = f"Cannot create the {needed} that the restore needs: {end_sentence(shortage)}"
         yield Refused("quota_exceeded", message, "Raise the ResourceQuota for the duration of the restore.")
@@ -265,9 +261,7 @@ def _check_backup_readable(target: TargetClusterState) -> t.Iterator[Refused]:
         )
 
 
-def list_lost_log_entries(
-    manifest: t.Mapping[str, t.Any], last_log_indexes: t.Mapping[str, int]
-) -> list[Object]:
+def list_lost_log_entries(manifest: Manifest, last_log_indexes: t.Mapping[str, int]) -> list[Object]:
     """Return the raft log entries that the restore would discard, as one dict for each raft group.
 
     These are the entries that the cluster has and the backup does not. Each dict has the keys ``group``,
@@ -275,15 +269,15 @@ def list_lost_log_entries(
 
     :param last_log_indexes: raft group -> the highest log index that a member of the cluster reported.
     """
-    verified_groups = manifest.get("opened") or {}  # what a server found when it was started on the backup
+    verified_groups = manifest.opened or {}  # what a server found when it was started on the backup
     rows = []
-    for group, commit_index in sorted(manifest["fence"].items()):
-        backup_last_index = verified_groups.get(group, {}).get("last_log")
+    for group, commit_index in sorted(manifest.fence.items()):
+        backup_last_index = verified_groups.get(group, OpenedGroup()).last_log
         # A single member's test server commits entries of its own.
-        if backup_last_index is None or manifest["cluster"]["replicas"] == 1:
+        if backup_last_index is None or manifest.cluster.replicas == 1:
             backup_last_index = commit_index
-        if manifests.has_all_volumes(manifest):
-            backup_last_index = max(commit_index, min(manifest["layout"]["longest"][group]))
+        if manifest.has_all_volumes:
+            backup_last_index = max(commit_index, min(manifest.layout.longest[group]))
 
         cluster_last_index = last_log_indexes.get(group)
         entry_count = None if cluster_last_index is None else max(0, cluster_last_index - backup_last_index)
@@ -324,7 +318,7 @@ VERIFICATION_LEVEL_DESCRIPTIONS = {
 
 
 def format_restore_plan(
-    manifest: t.Mapping[str, t.Any],
+    manifest: Manifest,
     journal: RestoreJournal,
     objects_to_recreate: t.Sequence[str],
     lost_log_entries: t.Sequence[Object],
@@ -337,15 +331,13 @@ def format_restore_plan(
     :param resumed_stage: how far an earlier run got; empty for a new restore.
     :param message_data_lines: the plan lines about broker messages and the members' start order.
     """
-    source_members = format_member_list(
-        [volume["source"]["ordinal"] for volume in manifests.list_volumes(manifest)]
-    )
+    source_members = format_member_list([volume.source.ordinal for volume in manifest.volumes])
     cluster = f"{journal.namespace}/{journal.name}"
-    verification = VERIFICATION_LEVEL_DESCRIPTIONS.get(manifest["level"], "not verified")
-    grade = f"{manifest['grade']}: {BACKUP_GRADE_LABELS.get(manifest['grade'], 'unknown')}"
+    verification = VERIFICATION_LEVEL_DESCRIPTIONS.get(manifest.level, "not verified")
+    grade = f"{manifest.grade}: {BACKUP_GRADE_LABELS.get(manifest.grade, 'unknown')}"
     heading = (
-        f"restore cluster {cluster} from backup {manifest['id']} (method {manifest['method']}, consistency"
-        f" grade {grade}, created {manifest['created']} from {source_members}, {verification})"
+        f"restore cluster {cluster} from backup {manifest.id} (method {manifest.method}, consistency"
+        f" grade {grade}, created {manifest.created} from {source_members}, {verification})"
     )
 
     lines = [heading]
@@ -353,7 +345,7 @@ def format_restore_plan(
         lines.append(f"  this run resumes the restore that started at {journal.began}: {resumed_stage}")
     lines += [f"  data loss: {format_lost_log_entries(row)}" for row in lost_log_entries]
     lines += [f"  {line}" for line in message_data_lines]
-    if not manifests.read_record_digest(manifest):
+    if not manifest.record_digest:
         lines.append(f"  {verify.CONTENT_NOT_RECORDED_MESSAGE}")
 
     for ordinal in journal.volume_ordinals:
@@ -363,9 +355,9 @@ def format_restore_plan(
             if original and original.volume
             else "it currently has no volume"
         )
-        new_volume = f"gets a new volume of {journal.get_pvc_settings(ordinal)['size']}"
-        if manifests.has_all_volumes(manifest) and ordinal in journal.ordinals:
-            source_ordinal = manifests.find_volume_for_member(manifest, ordinal)["source"]["ordinal"]
+        new_volume = f"gets a new volume of {journal.get_pvc_settings(ordinal).size}"
+        if manifest.has_all_volumes and ordinal in journal.ordinals:
+            source_ordinal = manifest.find_volume_for_member(ordinal).source.ordinal
             new_volume += f" with the backed-up data of member {source_ordinal}"
         elif ordinal not in journal.ordinals:
             new_volume += " with the backed-up data of the broker"
@@ -483,7 +475,7 @@ def _describe_action(state: RestoreState, action: model.Action) -> str:
         ),
         model.DeletePvc: lambda action: (
             f"deleting PVC {action.pvc}; its volume is kept"
-            if manifests.parse_object_name_suffix(name, action.pvc) is None
+            if parse_object_name_suffix(name, action.pvc) is None
             else ""
         ),
         model.CreateMemberPvc: lambda action: (

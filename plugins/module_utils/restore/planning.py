@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 
 from ..aliases import Object, Options
 from ..backup import catalog, manifests
-from ..backup.manifests import SigningKeys, StoredBackup
+from ..backup.manifests import StoredBackup
 from ..cluster import names
 from ..cluster.broker_names import BROKER_ID
 from ..cluster.model import Observation, Reason
@@ -27,6 +27,9 @@ from ..observers import build_health_limits, create_observer
 from ..operation.steps import PVC_KIND
 from ..progress import Progress
 from ..reasons import get_hint
+from ..records.journal import DONE, JOURNAL_KEY, CopyChoice, RestoreJournal
+from ..records.manifest import Manifest
+from ..records.signed_manifest import SigningKeys
 from ..server.calls import KeyValueClient
 from ..server.profiles import Profile
 from ..server.shard_calls import read_shards
@@ -47,7 +50,7 @@ from . import (
 )
 from . import plan as restore_plan
 from .broker_certificate import CertificatePlan
-from .journal import DONE, JournalSigner, RestoreJournal
+from .journal import JournalSigner
 from .missing_choices import MissingChoices
 from .model import RestoreState, check_volumes_belong_to_cluster, restored_cluster_exists
 from .observe import RestoreObserver, read_template_after_update
@@ -58,7 +61,7 @@ from .plan import TargetClusterState
 class RestorePlan:
     """What a restore or a rollback would do."""
 
-    manifest: Object  # empty for a rollback, which reads no backup
+    manifest: Manifest | None  # None for a rollback, which reads no backup
     journal: (
         RestoreJournal  # the journal of the restore in progress, or the one that a new restore would write
     )
@@ -123,7 +126,7 @@ def _read_journal_and_build_signer(
     """
     config_map = ctx.kube.get("ConfigMap", names.get_restore_journal_config_map_name(ctx.name), ctx.namespace)
     data = (config_map or {}).get("data") or {}
-    journal_text = data.get(names.JOURNAL_KEY, "")
+    journal_text = data.get(JOURNAL_KEY, "")
     accepted_unsigned_text = journal_text if ctx.params["accept_unsigned"] else ""
 
     signer = JournalSigner(ctx.namespace, ctx.name, keys or (), accepted_unsigned_text)
@@ -145,19 +148,19 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     cluster_uid = read_namespace_uid(ctx.kube, "kube-system")  # identifies the Kubernetes cluster
     search = backup_source.BackupSearch(keys, params["accept_unsigned"], params["clone"], cluster_uid)
     backup, problem_code = backup_source.find_backup(ctx, backup_id, search, progress)
+    raise_first(
+        restore_plan.check_manifest_usable(backup, problem_code, search.may_plan_without_signature(backup))
+    )
     manifest = backup.manifest
     profile = restore_plan.resolve_server_profile(manifest, params["profile"])
-    options = restore_plan.RestoreOptions(
-        profile, search.may_plan_without_signature(backup), params["recovery"]
-    )
-    raise_first(restore_plan.check_manifest_usable(backup.id, problem_code, options))
+    options = restore_plan.RestoreOptions(profile, params["recovery"])
     raise_first(manifest_objects.check_for_unexpected_objects(manifest, ctx.name))
     abandoned = None
     if unfinished_journal and _is_superseded(unfinished_journal, backup.id, params):
         abandoned, unfinished_journal = unfinished_journal, None
     choices = _find_missing_choices(ctx, manifest, cluster_uid, problem_code, unfinished_journal)
     class_name = params["storage_class"] or choices.storage_class
-    class_name = unfinished_journal.like["class"] if unfinished_journal else class_name
+    class_name = unfinished_journal.like.class_name if unfinished_journal else class_name
     manifest = class_change.set_class_in_manifest(manifest, class_name)
     choice = unfinished_journal.like if unfinished_journal else volume_plan.choose_copies(ctx, manifest)
     manifest = volume_plan.apply_choice_of_copies(manifest, choice)
@@ -231,7 +234,7 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
 
 def _find_missing_choices(
     ctx: ModuleContext,
-    manifest: Object,
+    manifest: Manifest,
     cluster_uid: str,
     problem_code: str,
     unfinished: RestoreJournal | None,
@@ -259,7 +262,7 @@ def _warn_about_kept_volumes(
     """Return a warning if the cluster's last volumes still exist, because using them would lose no data."""
     if plan.confirmed or plan.journal.stopped or plan.is_already_restored:
         return []
-    broker_name = plan.journal.broker.get("name", "")
+    broker_name = plan.journal.broker.name if plan.journal.broker else ""
     volumes = list_latest_kept_volumes(read_cluster_volumes(ctx, statefulset, broker_name).values())
     message = (
         "These PersistentVolumes of deleted PVCs still exist, and may contain newer data than the backup:"
@@ -270,7 +273,7 @@ def _warn_about_kept_volumes(
 
 
 def _check_requested_class(
-    ctx: ModuleContext, manifest: Object, journal: RestoreJournal, target: TargetClusterState
+    ctx: ModuleContext, manifest: Manifest, journal: RestoreJournal, target: TargetClusterState
 ) -> list[Refused]:
     """Return why the class cannot be used. Defects of the class come before the advice to destroy."""
     name = ctx.params["storage_class"]
@@ -295,7 +298,7 @@ def _is_superseded(journal: RestoreJournal, backup_id: str, params: Options) -> 
     """Return whether the user wants another restore than this unfinished one, which has changed nothing."""
     is_same = (
         journal.backup == backup_id
-        and params["storage_class"] in ("", journal.like["class"])
+        and params["storage_class"] in ("", journal.like.class_name)
         and (journal.source_ordinal is None or params["ordinal"] in (None, journal.source_ordinal))
         and not journal.back
     )
@@ -317,7 +320,7 @@ def _check_restore_can_resume(journal: RestoreJournal, requested_backup_id: str)
 def _build_plan_from_cluster_state(
     ctx: ModuleContext,
     backup: StoredBackup,
-    manifest: Object,
+    manifest: Manifest,
     journal: RestoreJournal,
     stored_journal: RestoreJournal | None,
     signer: JournalSigner,
@@ -400,14 +403,14 @@ def _build_plan_from_cluster_state(
 
 
 def _read_current_message_shards(
-    observer: Observer, observation: Observation | None, manifest: Object
+    observer: Observer, observation: Observation | None, manifest: Manifest
 ) -> list[Shard] | None:
     """Ask the running members for the cluster's message shards, and return the shards.
 
     Return None if no member reports any. Also return None for a backup of all volumes, because the manifest
     of such a backup already lists the shards.
     """
-    if observation is None or manifests.has_all_volumes(manifest):
+    if observation is None or manifest.has_all_volumes:
         return None
     pod_names = [member.pod.name for member in observation.members if member.pod and member.raft]
     shard_lists = (
@@ -450,34 +453,34 @@ def build_rollback_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: 
 
     lines = restore_plan.format_rollback_plan(
         _observe_cluster_and_check_volume_ownership(
-            build_restore_observer(ctx, {}, signer), is_rollback=True
+            build_restore_observer(ctx, None, signer), is_rollback=True
         ),
         journal,
     )
     for line in lines:
         progress.log(line)
     confirmed = _has_user_confirmed(ctx, journal.backup)
-    return RestorePlan({}, journal, signer, tuple(lines), confirmed=confirmed, warnings=warnings)
+    return RestorePlan(None, journal, signer, tuple(lines), confirmed=confirmed, warnings=warnings)
 
 
 def build_new_journal(
-    ctx: ModuleContext, manifest: Object, statefulset: Object, choice: Object
+    ctx: ModuleContext, manifest: Manifest, statefulset: Object, choice: CopyChoice
 ) -> RestoreJournal:
     """Return the journal (saved progress) for a new restore.
 
     The cluster's original PVCs, replica count and NetworkPolicy are added later, after they are observed.
     """
     first = find_server_profile(ctx, manifest).first_ordinal  # a hibernation moves ordinals.start
-    ordinals = range(first, first + manifest["cluster"]["replicas"])
+    ordinals = range(first, first + manifest.cluster.replicas)
     pvc_settings, broker_entry = volume_plan.plan_volumes(ctx, manifest, statefulset, ordinals, choice)
     pvcs = ctx.kube.list_objects(PVC_KIND, ctx.namespace).items
     is_saved = "uid" not in statefulset["metadata"]  # an existing StatefulSet has the user's current choice
-    is_guarded = is_guard_requested(statefulset, pvcs) or (is_saved and manifest["cluster"].get("guarded"))
-    pvc_settings["guarded"] = bool(is_guarded)
-    if broker_entry:
-        broker_entry["like"]["guarded"] = bool(is_guarded)
+    is_guarded = is_guard_requested(statefulset, pvcs) or (is_saved and manifest.cluster.guarded)
+    pvc_settings = replace(pvc_settings, guarded=is_guarded)
+    if broker_entry and broker_entry.like:
+        broker_entry = replace(broker_entry, like=replace(broker_entry.like, guarded=is_guarded))
     return RestoreJournal(
-        backup=manifest["id"],
+        backup=manifest.id,
         run=secrets.token_hex(4),
         began=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
         namespace=ctx.namespace,
@@ -491,7 +494,7 @@ def build_new_journal(
     )
 
 
-def find_server_profile(ctx: ModuleContext, manifest: Object) -> Profile:
+def find_server_profile(ctx: ModuleContext, manifest: Manifest | None) -> Profile:
     """Return the server profile (the settings for one server version) for this run.
 
     A restore uses the backup's profile. A rollback has no backup manifest, so it uses the StatefulSet's.
@@ -499,8 +502,10 @@ def find_server_profile(ctx: ModuleContext, manifest: Object) -> Profile:
     return restore_plan.resolve_server_profile(manifest, ctx.params["profile"]) if manifest else ctx.profile
 
 
-def build_restore_observer(ctx: ModuleContext, manifest: Object, signer: JournalSigner) -> RestoreObserver:
-    """Return the observer for a restore. Pass an empty manifest for a rollback."""
+def build_restore_observer(
+    ctx: ModuleContext, manifest: Manifest | None, signer: JournalSigner
+) -> RestoreObserver:
+    """Return the observer for a restore. A rollback has no manifest."""
     profile = find_server_profile(ctx, manifest)
     kv_client = KeyValueClient(ctx.kube, ctx.namespace, profile)
     return RestoreObserver(

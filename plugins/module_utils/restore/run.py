@@ -9,7 +9,6 @@ import typing as t
 from dataclasses import replace
 
 from ..aliases import Object
-from ..backup import manifests
 from ..backup.store import BackupStore
 from ..broker.runtime import lifecycle
 from ..cluster.model import Reason
@@ -25,15 +24,15 @@ from ..observers import create_observer
 from ..operation.lock import ClusterLock
 from ..operation.reconcile import LoopResult
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
+from ..records.journal import DONE, ROLLED_BACK, RestoreJournal
+from ..records.names import build_restore_labels
 from ..server.shards import has_message_storage
 from ..timing import read_timing_options
 from ..volumes import data_annotations_act
 from . import backup_source
-from . import journal as restore_journal
 from . import plan as restore_plan
 from .act import RestoreExecutor, RestoreOperation
 from .broker import restore_mqtt_service
-from .journal import DONE, ROLLED_BACK, RestoreJournal
 from .model import RestoreRunOptions, RestoreState
 from .planning import (
     RestorePlan,
@@ -68,7 +67,7 @@ def restore_cluster(ctx: ModuleContext) -> Object:
     try:
         plan = build_plan(ctx, keys, ctx.progress)
         if plan.abandoned and plan.confirmed:
-            rollback = RestorePlan({}, plan.abandoned, plan.signer, (), confirmed=True)
+            rollback = RestorePlan(None, plan.abandoned, plan.signer, (), confirmed=True)
             run_procedure(_RestoreProcedure(ctx, rollback))
             with report_changed_on_error(changed=True):
                 plan = build_plan(ctx, keys, ctx.progress)
@@ -82,7 +81,11 @@ def restore_cluster(ctx: ModuleContext) -> Object:
     if result["state"] == ROLLED_BACK:
         return _start_broker_after_rollback(ctx, result)
     is_due = plan.confirmed or (plan.is_already_restored and ctx.check_mode)
-    if not is_due or not has_message_storage(find_server_profile(ctx, plan.manifest)):
+    if (
+        not is_due
+        or plan.manifest is None
+        or not has_message_storage(find_server_profile(ctx, plan.manifest))
+    ):
         return result
     try:
         with ClusterLock(ctx, "broker"):
@@ -140,7 +143,7 @@ class _RestoreProcedure(Procedure[RestoreState]):
         return Plan(plan.confirmed and not plan.is_already_restored, preview)
 
     def _can_lose_messages(self) -> bool:
-        manifest = self._plan.manifest  # empty for a rollback
+        manifest = self._plan.manifest  # None for a rollback
         return bool(manifest) and has_message_storage(find_server_profile(self._ctx, manifest))
 
     def prepare(self) -> None:
@@ -226,7 +229,7 @@ def _build_restore_operation(ctx: ModuleContext, plan: RestorePlan) -> RestoreOp
     kube, params = ctx.kube, ctx.params
     manifest, journal = plan.manifest, plan.journal
     mover = backup_source.build_mover_config_for_backup(
-        ctx, restore_journal.build_restore_labels(ctx.name, journal.backup), manifest
+        ctx, build_restore_labels(ctx.name, journal.backup), manifest
     )
     job_runner = JobRunner(kube, mover, ctx.log, ctx.waiter, adopt_existing_job=True)
     api_server_cidrs = read_api_server_sources(kube)
@@ -237,7 +240,7 @@ def _build_restore_operation(ctx: ModuleContext, plan: RestorePlan) -> RestoreOp
         run_id=journal.run,
         rollback=not manifest,
         is_quorum_recovery=params["recovery"],
-        start_first_ordinals=manifests.read_restore_layout(manifest).start_first,
+        start_first_ordinals=manifest.layout.start_first if manifest else (),
         **read_timing_options(params),
     )
     repair = AddressRepair(kube, ctx.namespace, ctx.name, journal.replicas, observer.cluster_observer.profile)
@@ -252,7 +255,7 @@ def _build_result(plan: RestorePlan, journal: RestoreJournal, existing_volumes: 
     backup: Object = {"id": journal.backup}
     lost_log_entries = list(plan.lost_log_entries)
     if manifest:
-        backup = {key: manifest.get(key) for key in ("id", "created", "grade", "method", "level")}
+        backup = {key: getattr(manifest, key) for key in ("id", "created", "grade", "method", "level")}
         if journal.stopped:
             lost_log_entries = restore_plan.list_lost_log_entries(manifest, journal.newest)
 
@@ -281,9 +284,7 @@ def _store_backup_manifest_in_namespace(ctx: ModuleContext, plan: RestorePlan) -
     if backup is None or backup.found_in == "cluster":
         return ()
     try:
-        BackupStore(ctx.kube, ctx.namespace, ctx.name).write_manifest(
-            backup.manifest, backup.signature, finished=True
-        )
+        BackupStore(ctx.kube, ctx.namespace, ctx.name).write_manifest(backup.stored, finished=True)
     except PcError as exc:
         message = (
             f"The manifest of backup {backup.id} could not be stored in namespace {ctx.namespace}: {exc}"

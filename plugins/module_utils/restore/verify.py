@@ -12,13 +12,14 @@ import hashlib
 import json
 import re
 import typing as t
+from dataclasses import replace
 
-from ..aliases import Object
-from ..backup.manifests import read_record_digest
 from ..cluster.model import Health, Observation, Reason
 from ..cluster.raft import get_leader_status_by_group
 from ..copies.jobs import to_configmap_key
 from ..errors import end_sentence
+from ..records.manifest import Manifest, Marker, RaftGroup
+from ..records.volumes import Volume
 from ..server.content import (
     RecordLists,
     build_record_digest,
@@ -39,23 +40,21 @@ class MemberIdentity(t.NamedTuple):
     address: str
 
 
-def list_files_containing_member_id(
-    manifest: t.Mapping[str, t.Any], candidate_paths: t.Sequence[str]
-) -> tuple[str, ...]:
+def list_files_containing_member_id(volume: Volume, candidate_paths: t.Sequence[str]) -> tuple[str, ...]:
     """Return the paths of the backed-up files that contain the member ID (identity files).
 
     :param candidate_paths: the paths at which this server version can store such files.
     """
-    backup_paths = {row["path"] for row in manifest["files"]}
+    backup_paths = {row.path for row in volume.files}
     return tuple(path for path in candidate_paths if path in backup_paths)
 
 
-def read_member_identities(manifest: t.Mapping[str, t.Any]) -> dict[int, MemberIdentity]:
+def read_member_identities(manifest: Manifest) -> dict[int, MemberIdentity]:
     """Return the raft ID and address of every member that the backup manifest lists, keyed by raft ID."""
     identities: dict[int, MemberIdentity] = {}
-    for group in manifest["groups"].values():
-        for raft_id, address in group["nodes"].items():
-            identities.setdefault(int(raft_id), MemberIdentity(int(raft_id), str(address)))
+    for group in manifest.groups.values():
+        for raft_id, address in group.nodes.items():
+            identities.setdefault(raft_id, MemberIdentity(raft_id, address))
     return identities
 
 
@@ -83,13 +82,13 @@ def _rewrite_node_id_line(text: str, source: MemberIdentity, target: MemberIdent
 
 
 def extract_files_from_job_log(
-    log: str, separator: str, manifest: t.Mapping[str, t.Any], paths: t.Sequence[str]
+    log: str, separator: str, volume: Volume, paths: t.Sequence[str]
 ) -> dict[str, str] | None:
     """Split the log of a Job that printed several files, and return their contents by path.
 
     Each file is identified by its hash in the manifest. Return None if one of the files is missing.
     """
-    paths_by_hash = {row["sha256"]: row["path"] for row in manifest["files"] if row["path"] in paths}
+    paths_by_hash = {row.sha256: row.path for row in volume.files if row.path in paths}
     texts_by_path = {}
     for part in log.split(separator):
         # A pod log does not show whether a file ended with a newline, so try it with and without one.
@@ -101,18 +100,15 @@ def extract_files_from_job_log(
     return texts_by_path if len(texts_by_path) == len(set(paths)) else None
 
 
-def build_expected_file_list(manifest: t.Mapping[str, t.Any], rewritten_files: t.Mapping[str, str]) -> Object:
-    """Return the files that a volume should contain after some of them were rewritten.
-
-    The result is the backup manifest's file list, with new sizes and hashes for the rewritten files.
-    """
-    rows = []
-    for row in manifest["files"]:
-        text = rewritten_files.get(row["path"])
-        if text is not None:
-            row = {**row, "size": len(text.encode()), "sha256": _compute_sha256(text)}
-        rows.append(row)
-    return {**manifest, "files": rows}
+def build_expected_volume(volume: Volume, rewritten_files: t.Mapping[str, str]) -> Volume:
+    """Return the description of a copy, with new sizes and hashes for the rewritten files."""
+    files = (
+        file
+        if (text := rewritten_files.get(file.path)) is None
+        else replace(file, size=len(text.encode()), sha256=_compute_sha256(text))
+        for file in volume.files
+    )
+    return replace(volume, files=tuple(files))
 
 
 def build_config_map_data_for_member_id_files(
@@ -127,14 +123,14 @@ def build_config_map_data_for_member_id_files(
 
 
 def read_original_member_id_files(
-    config_map_data: t.Mapping[str, str], manifest: t.Mapping[str, t.Any], paths: t.Sequence[str]
+    config_map_data: t.Mapping[str, str], volume: Volume, paths: t.Sequence[str]
 ) -> dict[str, str] | None:
     """Read the backed-up versions of the files that contain the member ID from ConfigMap data.
 
     Return the contents by path. Return None if a file is missing or does not match its hash in the backup
     manifest.
     """
-    hashes_by_path = {row["path"]: row["sha256"] for row in manifest["files"]}
+    hashes_by_path = {row.path: row.sha256 for row in volume.files}
     original_files = {}
     for path in paths:
         text = str(config_map_data.get(f"{ORIGINAL_FILE_KEY_PREFIX}{to_configmap_key(path)}", ""))
@@ -153,7 +149,7 @@ MarkerValuesByOrdinal: t.TypeAlias = "t.Mapping[int, str | None]"
 
 
 def check_raft_state(
-    manifest: t.Mapping[str, t.Any],
+    manifest: Manifest,
     observation: Observation,
     health: Health,
     target_indexes: t.Mapping[str, int],
@@ -166,7 +162,7 @@ def check_raft_state(
     """
     failures = list(health.reasons)
     leaders = get_leader_status_by_group(observation, health)
-    for group, expected in sorted(manifest["groups"].items()):
+    for group, expected in sorted(manifest.groups.items()):
         leader_status = leaders.get(group)
         if leader_status is None:
             if not failures:
@@ -175,7 +171,7 @@ def check_raft_state(
             continue
 
         failures += _check_raft_group_matches_backup(
-            group, leader_status, expected, manifest["fence"].get(group, 0)
+            group, leader_status, expected, manifest.fence.get(group, 0)
         )
         failures += _check_members_caught_up(group, observation, target_indexes.get(group))
     return tuple(failures)
@@ -190,19 +186,19 @@ def read_leader_log_indexes(observation: Observation, health: Health) -> dict[st
 
 
 def _check_raft_group_matches_backup(
-    group: str, leader_status: RaftGroupView, expected: t.Mapping[str, t.Any], backup_commit_index: int
+    group: str, leader_status: RaftGroupView, expected: RaftGroup, backup_commit_index: int
 ) -> t.Iterator[Reason]:
     voters = [sorted(config) for config in leader_status.voters]
-    if voters != expected["voters"]:
+    if voters != expected.voters:
         message = (
-            f"Raft group {group} has the voters {voters}, but the backup manifest lists {expected['voters']}."
+            f"Raft group {group} has the voters {voters}, but the backup manifest lists {expected.voters}."
         )
         yield Reason("membership_differs", message, group=group)
 
-    if (leader_status.term or 0) < expected["term"]:
+    if (leader_status.term or 0) < expected.term:
         message = (
             f"The restored data is older than the backup: raft group {group} is in election term"
-            f" {leader_status.term}, but the backup manifest lists term {expected['term']}."
+            f" {leader_status.term}, but the backup manifest lists term {expected.term}."
         )
         yield Reason("index_behind", message, group=group)
     if (leader_status.applied or 0) < backup_commit_index:
@@ -228,22 +224,19 @@ def _check_members_caught_up(
         yield Reason("lagging", message, member.ordinal, group)
 
 
-def check_members_return_test_value(
-    marker: t.Mapping[str, str], values: MarkerValuesByOrdinal
-) -> tuple[Reason, ...]:
+def check_members_return_test_value(marker: Marker, values: MarkerValuesByOrdinal) -> tuple[Reason, ...]:
     """Return a failure for each member that did not return the expected value for a test key.
 
-    :param marker: the test ``key`` and its expected ``value``.
     :param values: member ordinal -> the value that the member returned; None if it did not respond.
     """
-    expected_value = marker["value"]
+    expected_value = marker.value
     failures = []
     for ordinal, value in sorted(values.items()):
         if value == expected_value:
             continue
         outcome = "did not respond" if value is None else f"returned {value or 'no value'}"
         message = (
-            f"Member {ordinal} should have the value {expected_value} for the test key {marker['key']}, but"
+            f"Member {ordinal} should have the value {expected_value} for the test key {marker.key}, but"
             f" it {outcome}."
         )
         failures.append(Reason("canary_missing", message, ordinal))
@@ -258,7 +251,7 @@ CONTENT_NOT_RECORDED_MESSAGE = (
 
 
 def check_for_missing_records(
-    manifest: t.Mapping[str, t.Any],
+    manifest: Manifest,
     records_by_ordinal: t.Mapping[int, RecordLists | str],
     no_writes_since: bool,
 ) -> tuple[Reason, ...]:
@@ -272,9 +265,10 @@ def check_for_missing_records(
     :param no_writes_since: True if no client can have written since the restore. A changed checksum is then a
         failure too.
     """
-    group = manifest["content"]["group"]
-    unapplied_count = max(0, manifest["content"]["unapplied"])  # 0.2.0 could store -1 for a single member
-    backup_digest = read_record_digest(manifest)
+    if manifest.content is None:
+        return ()
+    group, unapplied_count = manifest.content.group, manifest.content.unapplied
+    backup_digest = manifest.record_digest
     record_count = count_records_in_digest(backup_digest)
     digests = {
         ordinal: build_record_digest(records)

@@ -9,9 +9,10 @@ from __future__ import annotations
 
 import secrets
 import typing as t
+from dataclasses import replace
 
 from ..aliases import Object
-from ..backup import differences, local_snapshots, manifests
+from ..backup import differences, local_snapshots
 from ..backup.gaps import format_member_list
 from ..cluster import names
 from ..cluster.broker_names import BROKER_ID
@@ -21,82 +22,86 @@ from ..context import ModuleContext
 from ..errors import raise_first
 from ..k8s.quantities import parse_quantity
 from ..nodes.observe import try_list_nodes
+from ..records.journal import CopyChoice, JournalBroker, PvcSettings, RestoreJournal
+from ..records.manifest import Manifest
+from ..records.volumes import Volume
 from ..volumes.broker_pvc_act import read_view
 from ..volumes.observe import StorageObserver
 from ..volumes.shared_disks import check_copies_fit
 from . import objects
-from .journal import RestoreJournal
 
 
-def choose_copies(ctx: ModuleContext, manifest: Object) -> Object:
-    """Return the journal's keys that say which copies a new restore uses; empty for the usual ones."""
-    choice: Object = {}
-    if manifests.has_differing_members(manifest):
+def choose_copies(ctx: ModuleContext, manifest: Manifest) -> CopyChoice:
+    """Return which copies a new restore uses."""
+    source_ordinal, lost_copies = None, []
+    if manifest.difference:
         ordinal = ctx.params.get("ordinal")
-        choice["source_ordinal"] = manifest["source"]["ordinal"] if ordinal is None else ordinal
+        source_ordinal = manifest.source.ordinal if ordinal is None else ordinal
     labels = local_snapshots.index_node_labels(manifest)
     if labels and (nodes := try_list_nodes(ctx.kube)):
         running = [node for node in nodes if not is_out_of_service(node) and not is_kubelet_silent(node)]
-        choice["lost_copies"] = [
+        lost_copies = [
             ordinal
             for ordinal, label in labels.items()
             if not any(label.items() <= node["metadata"].get("labels", {}).items() for node in running)
         ]
-    return choice
+    return CopyChoice(source_ordinal=source_ordinal, lost_copies=tuple(lost_copies))
 
 
-def apply_choice_of_copies(manifest: Object, choice: Object) -> Object:
+def apply_choice_of_copies(manifest: Manifest, choice: CopyChoice) -> Manifest:
     """Return the manifest with the restore layout for the result of ``choose_copies``.
 
     :raises PcError: a copy that the restore needs does not exist.
     """
-    selected = differences.select_records_of_member(manifest, choice.get("source_ordinal"))
-    return local_snapshots.replace_lost_copies(selected, choice.get("lost_copies", ()))
+    selected = differences.select_records_of_member(manifest, choice.source_ordinal)
+    return local_snapshots.replace_lost_copies(selected, choice.lost_copies)
 
 
 def plan_volumes(
-    ctx: ModuleContext, manifest: Object, statefulset: Object, ordinals: t.Sequence[int], choice: Object
-) -> tuple[Object, Object]:
-    """Return the journal's fields ``like`` and ``broker``. The second is empty if the backup has no broker.
+    ctx: ModuleContext, manifest: Manifest, statefulset: Object, ordinals: t.Sequence[int], choice: CopyChoice
+) -> tuple[PvcSettings, JournalBroker | None]:
+    """Return the journal's fields ``like`` and ``broker``. The second is None if the backup has no broker.
 
     :param statefulset: the one that the restored members will belong to.
     :raises Refused: the copies could fill a disk that the running members use.
     """
     settings = objects.build_pvc_settings(manifest, statefulset, names.find_data_pvc_template(statefulset))
     broker = objects.build_broker_entry(manifest, settings)
-    if broker and (pvc := read_view(ctx, broker["name"])) and pvc.capacity:  # it may have grown since
-        broker["like"]["size"] = max(broker["like"]["size"], pvc.capacity, key=parse_quantity)
+    if broker and broker.like and (pvc := read_view(ctx, broker.name)) and pvc.capacity:
+        size = max(broker.like.size, pvc.capacity, key=parse_quantity)  # it may have grown since
+        broker = replace(broker, like=replace(broker.like, size=size))
     ordinals = [*ordinals, *([BROKER_ID] if broker else [])]
-    copies = {str(each): manifests.find_volume_for_member(manifest, each) for each in ordinals}
-    if manifests.read_storage_location(manifest)[0] != "snapshot":  # folders have no snapshots
-        copy_bytes = [copy["bytes"] for copy in copies.values()]
+    copies = {each: manifest.find_volume_for_member(each) for each in ordinals}
+    if manifest.storage_method != "snapshot":  # folders have no snapshots
+        copy_bytes = [copy.bytes for copy in copies.values()]
         storage = StorageObserver(ctx.kube, ctx.namespace, ctx.name).observe()
-        raise_first(check_copies_fit(storage, settings["class"], copy_bytes))
+        raise_first(check_copies_fit(storage, settings.class_name, copy_bytes))
     sizes = {ordinal: _find_only_size(ctx, copy) for ordinal, copy in copies.items()}
-    return {
-        **settings,
-        **choice,
+    return replace(
+        settings,
+        source_ordinal=choice.source_ordinal,
+        lost_copies=choice.lost_copies,
         # A provisioner that names folders after PVCs would hand out an earlier restore's folder again.
-        "name_suffix": f"-{secrets.token_hex(3)}",
-        "sizes": {ordinal: size for ordinal, size in sizes.items() if size},
-    }, broker
+        name_suffix=f"-{secrets.token_hex(3)}",
+        sizes={ordinal: size for ordinal, size in sizes.items() if size},
+    ), broker
 
 
-def _find_only_size(ctx: ModuleContext, volume: Object) -> str:
+def _find_only_size(ctx: ModuleContext, volume: Volume) -> str:
     """Return the only size in which the storage may clone this copy; empty if any larger size works too."""
     if local_snapshots.can_grow_on_restore(volume):
         return ""
     if local_snapshots.is_inside_longhorn_volume(volume):
-        source = ctx.kube.get("PersistentVolume", str(volume["source"].get("volume")))
+        source = volume.source.volume and ctx.kube.get("PersistentVolume", volume.source.volume)
         if source:
             return str(source["spec"]["capacity"]["storage"])
     return objects.get_saved_size(volume)
 
 
-def list_warnings(manifest: Object, journal: RestoreJournal) -> t.Iterator[Reason]:
+def list_warnings(manifest: Manifest, journal: RestoreJournal) -> t.Iterator[Reason]:
     """Yield what the user must know about the planned volumes."""
     yield from differences.warn_about_difference(manifest)
-    if lost := journal.like.get("lost_copies"):
+    if lost := journal.like.lost_copies:
         text = (
             f"The snapshots of {format_member_list(lost)} are on a node that is down, so the restore uses the"
             " other copies. Members that get the same copy share its node."
@@ -105,16 +110,16 @@ def list_warnings(manifest: Object, journal: RestoreJournal) -> t.Iterator[Reaso
     for ordinals, settings, advice in (
         (journal.ordinals, journal.like, "expand with pc_storage_size"),
         (
-            [BROKER_ID] if "like" in journal.broker else [],
-            journal.broker.get("like"),
+            [BROKER_ID],
+            journal.broker_settings,
             "broker with pc_broker_storage_size",
         ),
     ):
-        sizes = [journal.get_pvc_settings(ordinal)["size"] for ordinal in ordinals]
-        if settings and sizes and min(map(parse_quantity, sizes)) < parse_quantity(settings["size"]):
+        sizes = [journal.get_pvc_settings(ordinal).size for ordinal in ordinals]
+        if settings and sizes and min(map(parse_quantity, sizes)) < parse_quantity(settings.size):
             text = (
                 f"This storage restores a snapshot only in one size, so the volumes of"
-                f" {format_member_list(ordinals)} get less than {settings['size']}. Afterwards, run"
-                f" {advice}={settings['size']}."
+                f" {format_member_list(ordinals)} get less than {settings.size}. Afterwards, run"
+                f" {advice}={settings.size}."
             )
             yield Reason("claim_size", text)

@@ -15,21 +15,22 @@ import contextlib
 import threading
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 
 from ..aliases import Object
-from ..backup import local_snapshots, manifests, methods
+from ..backup import methods
 from ..copies import jobs, verification
 from ..copies.job_runner import JobRunner
-from ..copies.mover_output import HashedFile
-from ..errors import Conflict, Forbidden, Refused
+from ..errors import Conflict, Forbidden, PcError, Refused
 from ..k8s.client import Kube
 from ..k8s.storage import locations
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import ClaimRef, patch_pv_after_owner_check
+from ..records.journal import RestoreJournal
+from ..records.manifest import Manifest
+from ..records.volumes import HashedFile, Volume, list_file_differences
 from ..server.profiles import Profile
 from . import objects, verify
-from .journal import RestoreJournal
 from .verify import MemberIdentity
 
 MAX_PARALLEL_VOLUMES = 4  # three members and the broker
@@ -43,11 +44,18 @@ class VolumeRestorer:
 
     kube: Kube
     job_runner: JobRunner  # for a restore, it adopts the Jobs that a killed run left running
-    manifest: Object
+    planned_manifest: Manifest | None  # None for a rollback, which only uses the runner and the log
     profile: Profile
     log: t.Callable[[str], None]
     _identity_file_cache: dict[str, str] = field(default_factory=dict)
     _cache_lock: threading.Lock = field(default_factory=threading.Lock)
+
+    @property
+    def manifest(self) -> Manifest:
+        """The manifest of the backup to restore."""
+        if self.planned_manifest is None:
+            raise PcError("A rollback has no backup to restore from.")
+        return self.planned_manifest
 
     def restore_volumes(
         self,
@@ -62,21 +70,17 @@ class VolumeRestorer:
         :param on_restored: called with the ordinal and the volume's name once a volume is verified.
         :raises Refused: a file differs from the manifest, or a Job failed.
         """
-        restorers = {
-            ordinal: replace(self, manifest=manifests.find_volume_for_member(self.manifest, ordinal))
-            for ordinal in ordinals
-        }
         snapshot_names = {}
-        for ordinal, restorer in restorers.items():
-            method, location = methods.find_storage_method_and_location(restorer.manifest)
-            snapshot_names[ordinal] = method.prepare_pvc_data_source(
-                self.job_runner, journal.backup_ref, location
-            )
+        for ordinal in ordinals:
+            volume = self.manifest.find_volume_for_member(ordinal)
+            snapshot_names[ordinal] = methods.find_storage_method(
+                journal.backup, volume
+            ).prepare_pvc_data_source(self.job_runner, journal.backup_ref, volume.location)
 
         with ThreadPoolExecutor(max_workers=self._count_parallel_volumes(journal.namespace)) as pool:
             futures = [
                 pool.submit(
-                    restorers[ordinal]._restore_volume,
+                    self._restore_volume,
                     journal,
                     ordinal,
                     snapshot_names[ordinal],
@@ -114,15 +118,15 @@ class VolumeRestorer:
     ) -> None:
         self.job_runner.waiter.check()
         pvc_name = journal.staging_pvc_name(ordinal)
-        affinity = locations.build_node_affinity(local_snapshots.get_node_label(self.manifest)) or affinity
-        if "name_suffix" not in journal.like:
+        volume = self.manifest.find_volume_for_member(ordinal)
+        affinity = locations.build_node_affinity(dict(volume.location.node)) or affinity
+        if not journal.like.name_suffix:
             self._raise_if_name_was_used(journal.namespace, pvc_name)
         with contextlib.suppress(Conflict):
             self.kube.create(objects.build_staging_pvc(journal, ordinal, snapshot_name))
 
-        method, location = methods.find_storage_method_and_location(self.manifest)
-        files = method.restore_into_pvc(
-            self.job_runner, journal.backup_ref, location, f"fill{ordinal}", pvc_name, affinity
+        files = methods.find_storage_method(journal.backup, volume).restore_into_pvc(
+            self.job_runner, journal.backup_ref, volume.location, f"fill{ordinal}", pvc_name, affinity
         )
         self._verify_files_and_set_member_id(journal, ordinal, pvc_name, files)
 
@@ -179,19 +183,20 @@ class VolumeRestorer:
         Some server versions reject data that contains another member's ID. In that case the files that
         contain the ID (identity files) are rewritten for this member, and all files are compared again.
         """
-        paths = verify.list_files_containing_member_id(self.manifest, self.profile.identity_files)
-        is_source_member = self.profile.member_id(ordinal) == self.manifest["source"]["id"]
+        volume = self.manifest.find_volume_for_member(ordinal)
+        paths = verify.list_files_containing_member_id(volume, self.profile.identity_files)
+        is_source_member = self.profile.member_id(ordinal) == volume.source.id
         if is_source_member or not paths:
-            self._check_files_match_manifest(self.manifest, files, pvc_name)
+            self._check_files_match_manifest(volume, files, pvc_name)
             return
 
-        self._check_files_match_manifest(self.manifest, files, pvc_name, ignored_paths=paths)
+        self._check_files_match_manifest(volume, files, pvc_name, ignored_paths=paths)
         config_map_name = journal.backup_ref.object_name(f"i{ordinal}")
         rewritten_files = self._stage_member_id_files_in_config_map(
             journal, ordinal, config_map_name, pvc_name, paths, files
         )
-        expected = verify.build_expected_file_list(self.manifest, rewritten_files)
-        if not manifests.list_file_differences(expected, files):
+        expected = verify.build_expected_volume(volume, rewritten_files)
+        if not list_file_differences(expected.files, files, expected.unlisted):
             return
 
         # Only a directory's owner can set its modification time. If the server runs as root, that owner is
@@ -210,14 +215,14 @@ class VolumeRestorer:
 
     def _check_files_match_manifest(
         self,
-        manifest: t.Mapping[str, t.Any],
+        volume: Volume,
         files: t.Sequence[HashedFile],
         pvc_name: str,
         ignored_paths: t.Collection[str] = (),
     ) -> None:
-        expected_files = [row for row in manifest["files"] if row["path"] not in ignored_paths]
+        expected_files = [file for file in volume.files if file.path not in ignored_paths]
         actual_files = [file for file in files if file.path not in ignored_paths]
-        differences = manifests.list_file_differences({**manifest, "files": expected_files}, actual_files)
+        differences = list_file_differences(expected_files, actual_files, volume.unlisted)
 
         if not differences:
             return
@@ -245,14 +250,15 @@ class VolumeRestorer:
         A later run does not trust the stored rewritten files. That run checks the stored originals against
         the hashes in the backup manifest, and rewrites the originals again.
         """
+        volume = self.manifest.find_volume_for_member(ordinal)
         config_map = self.kube.get("ConfigMap", config_map_name, journal.namespace)
         original_files = (
-            verify.read_original_member_id_files(config_map.get("data") or {}, self.manifest, paths)
+            verify.read_original_member_id_files(config_map.get("data") or {}, volume, paths)
             if config_map
             else None
         )
         if original_files is None:
-            if config_map and manifests.list_file_differences(self.manifest, files):
+            if config_map and list_file_differences(volume.files, files, volume.unlisted):
                 message = (
                     f"Cannot verify the restored files on PVC {pvc_name}: an earlier run of this restore"
                     " rewrote the member ID in some files. The check needs the originals of those files, but"
@@ -263,7 +269,7 @@ class VolumeRestorer:
                     " ``pc_restore_rollback=true``, then start the restore again."
                 )
                 raise Refused("identity_unknown", message, hint)
-            self._check_files_match_manifest(self.manifest, files, pvc_name)
+            self._check_files_match_manifest(volume, files, pvc_name)
             original_files = self._read_files_containing_member_id(journal, ordinal, pvc_name, paths)
 
         rewritten_files = self._replace_member_id_in_files(ordinal, pvc_name, original_files)
@@ -286,7 +292,7 @@ class VolumeRestorer:
             this member.
         """
         identities = verify.read_member_identities(self.manifest)
-        source_id = self.manifest["source"]["id"]
+        source_id = self.manifest.find_volume_for_member(ordinal).source.id
         source = identities.get(source_id, MemberIdentity(0, ""))
         target = identities.get(self.profile.member_id(ordinal))
 
@@ -323,7 +329,7 @@ class VolumeRestorer:
             job_result = self.job_runner.run_or_raise(read_task)
 
             texts_by_path = verify.extract_files_from_job_log(
-                job_result.log, FILE_SEPARATOR, self.manifest, paths
+                job_result.log, FILE_SEPARATOR, self.manifest.find_volume_for_member(ordinal), paths
             )
             if texts_by_path is None:
                 raise Refused(

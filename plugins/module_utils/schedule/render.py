@@ -9,13 +9,14 @@ from dataclasses import dataclass, field
 
 from ..aliases import Object, Options
 from ..backup.plan import resolve_source
-from ..cluster.broker_names import get_credentials_name, list_possible_names
+from ..cluster.broker_names import get_credentials_name
 from ..cluster.names import KEY_PREFIX, get_cronjob_name, get_pushgateway_name
 from ..cluster.schedule_names import CLUSTER_LABEL, CONTAINER, build_labels
 from ..k8s.rbac import needs, table
 from ..k8s.rbac.model import Need, Scope, Target, render_rules
 from ..k8s.security import CONTAINER_SECURITY_CONTEXT, DEFAULT_RUN_AS_USER, build_pod_security_context
 from ..operation.pod_specs import NATIVE_SIDECAR_ANNOTATIONS, disable_mesh_injection
+from ..records.names import list_possible_broker_names
 from . import admission, command, cron
 
 PLAYBOOKS = ("backup", "drill", "status")
@@ -137,7 +138,7 @@ def _list_job_needs(spec: ScheduleSpec, playbook: str, variables: Options) -> li
         return [*granted, table.read_secrets(spec.pod_secrets)]
     if not variables.get("pc_status_probe"):
         return granted
-    logins = map(get_credentials_name, list_possible_names(spec.name))
+    logins = map(get_credentials_name, list_possible_broker_names(spec.name))
     secrets = [variables["pc_mqtt_secret"]] if variables.get("pc_mqtt_secret") else list(logins)
     return [*granted, table.FORWARD_PORTS, table.read_secrets([*secrets, spec.tls_secret])]
 

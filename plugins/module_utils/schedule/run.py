@@ -23,6 +23,7 @@ from ..k8s.objects import get_owner_uids, strip_server_fields
 from ..k8s.option_validation import validate_pinned_image
 from ..k8s.pod_references import find_configmap_and_secret_references
 from ..k8s.security import DEFAULT_RUN_AS_USER, get_openshift_project_uid
+from ..records.names import list_possible_broker_names
 from ..untrusted import read_record
 from . import admission, cluster_rights, cron, options, render
 from .backup_checks import check_backup_settings
@@ -148,7 +149,7 @@ def _build_spec(
 def _find_tls_secret(ctx: ModuleContext) -> str:
     """Return the name of the broker's TLS Secret, or of the Secret that a later broker would generate."""
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
-    default = broker_names.get_default_tls_secret(broker_names.list_possible_names(ctx.name)[0])
+    default = broker_names.get_default_tls_secret(list_possible_broker_names(ctx.name)[0])
     return broker.tls_secret if broker else default
 
 

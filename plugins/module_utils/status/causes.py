@@ -15,6 +15,7 @@ from ..context import ModuleContext
 from ..definition.manual_scaling import detect_manual_scaling
 from ..errors import PcError
 from ..k8s.namespaces import is_namespace_terminating
+from ..records.journal import get_backup_id_of_unfinished_restore
 
 
 def explain_health_problems(
@@ -40,7 +41,7 @@ def explain_health_problems(
 
 def _find_unfinished_restore(ctx: ModuleContext) -> Reason | None:
     journal = ctx.kube.get("ConfigMap", names.get_restore_journal_config_map_name(ctx.name), ctx.namespace)
-    if backup_id := names.get_backup_id_of_unfinished_restore(journal):
+    if backup_id := get_backup_id_of_unfinished_restore(journal):
         return Reason(
             "restore_unfinished",
             f"A restore from backup {backup_id} has not finished.",

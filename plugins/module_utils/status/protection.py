@@ -7,15 +7,16 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..backup import catalog, lineage, manifests
+from ..backup import catalog, lineage
 from ..backup.catalog import warn_about_unused_repository
 from ..backup.local_snapshots import warn_about_snapshots_on_nodes
-from ..backup.manifests import SigningKeys, StoredBackup
+from ..backup.manifests import StoredBackup
 from ..cluster.model import Health, Observation, Reason
 from ..cluster.raft import get_leader_status_by_group
 from ..cluster.report import format_duration_in_one_unit
 from ..cluster.views import parse_timestamp
-from ..untrusted import read_json_record
+from ..records.signed_manifest import RestoreTestRecord, SigningKeys, read_restore_test_time
+from ..untrusted import try_parse_record
 
 HOUR, DAY = 3600, 86400
 SUBJECTS = {"backup": "backup", "drill": "restore test"}  # by playbook
@@ -60,7 +61,7 @@ def summarize_protection(
     last = find_last_successes(backups, keys)
     return {
         "backup_id": last.backup.id if last.backup else "",
-        "backup_complete": bool(last.backup and manifests.restores_every_member(last.backup.manifest)),
+        "backup_complete": bool(last.backup and last.backup.manifest.restores_every_member),
         "backup_time": last.backup_time,
         "restore_test_time": last.restore_test_time,
         "unprotected_entries": _count_unprotected_entries(last.backup, observation, health),
@@ -77,11 +78,9 @@ def check_destination(
     :param is_set: the user has named a repository.
     """
     newest = find_last_successes(backups, keys).backup
-    has_backup = any(
-        manifests.read_method_and_repository(each.manifest)[1] for each in backups if _is_usable(each, keys)
-    )
+    has_backup = any(each.manifest.location.repository for each in backups if _is_usable(each, keys))
     warnings = warn_about_unused_repository(
-        bool(newest and ("repository_unused" in newest.manifest or (is_set and not has_backup)))
+        bool(newest and (newest.manifest.repository_unused or (is_set and not has_backup)))
     )
     return warnings + (warn_about_snapshots_on_nodes(newest.manifest) if newest and not has_backup else [])
 
@@ -89,22 +88,22 @@ def check_destination(
 def _is_usable(backup: StoredBackup, keys: SigningKeys | None) -> bool:
     return (
         catalog.find_problem_code(backup, keys) in ("", "signature_unknown")
-        and manifests.is_well_formed(backup.manifest)
-        and backup.manifest["level"] >= catalog.MIN_VERIFIED_LEVEL
-        and manifests.satisfies_age_limits(backup.manifest)
+        and backup.manifest.level >= catalog.MIN_VERIFIED_LEVEL
+        and backup.manifest.satisfies_age_limits
         and not backup.is_data_lost
     )
 
 
 def _get_creation_time(backup: StoredBackup) -> int:
-    return int(parse_timestamp(backup.manifest["created"]) or 0)
+    return int(parse_timestamp(backup.manifest.created) or 0)
 
 
 def _get_restore_test_time(backup: StoredBackup, keys: SigningKeys | None) -> int:
     if keys:
-        tested_at = manifests.read_restore_test_time(backup.restore_test_record, backup.id, keys)
+        tested_at = read_restore_test_time(backup.restore_test_record, backup.id, keys)
     else:
-        tested_at = str((read_json_record(backup.restore_test_record) or {}).get("at", ""))
+        record = try_parse_record(RestoreTestRecord, backup.restore_test_record)
+        tested_at = record.at if record else ""
     return int(parse_timestamp(tested_at) or 0)
 
 
@@ -121,11 +120,9 @@ def _count_unprotected_entries(
     for group in health.groups:
         leader = leaders.get(group.name)
         applied = leader.applied if leader else None
-        saved = backup.manifest["fence"].get(group.name) if backup else 0
+        saved = backup.manifest.fence.get(group.name) if backup else 0
         counts[group.name] = (
-            applied - saved
-            if applied is not None and isinstance(saved, int) and 0 <= saved <= applied
-            else None
+            applied - saved if applied is not None and saved is not None and 0 <= saved <= applied else None
         )
     return counts
 

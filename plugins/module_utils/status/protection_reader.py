@@ -7,13 +7,14 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..backup.manifests import SigningKeys, StoredBackup
+from ..backup.manifests import StoredBackup
 from ..backup.store import BackupStore
 from ..cluster import names
 from ..cluster.model import Health, Observation, Reason
 from ..context import ModuleContext
 from ..errors import BadInput, Forbidden, PcError, call_or_return_failure
 from ..operation.receipts_and_events import list_stored_receipts
+from ..records.signed_manifest import SigningKeys
 from .operations import RECORDED_OPERATIONS, summarize_operations
 from .protection import (
     LastSuccesses,

@@ -12,6 +12,7 @@ from ..cluster import broker_names, names, pvc_findings
 from ..cluster.broker_names import BROKER_LABEL, is_managed
 from ..cluster.model import Pvc, Reason
 from ..k8s.quantities import format_quantity, parse_quantity
+from ..records.names import list_possible_broker_names
 from .findings import PvcFindings, evaluate_pvcs
 from .member_pvcs import build_member_pvc
 from .model import StorageObservation
@@ -32,7 +33,7 @@ HINT_BY_CODE = {
 
 def filter_broker_pvcs(pvcs: t.Iterable[Object], cluster_name: str) -> list[Object]:
     """Return the PVCs that the playbooks have labelled as those of this cluster's broker."""
-    possible = set(map(broker_names.get_pvc_name, broker_names.list_possible_names(cluster_name)))
+    possible = set(map(broker_names.get_pvc_name, list_possible_broker_names(cluster_name)))
     return [pvc for pvc in pvcs if pvc["metadata"]["name"] in possible and is_managed(pvc, cluster_name)]
 
 

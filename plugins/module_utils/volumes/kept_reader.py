@@ -5,9 +5,10 @@
 from __future__ import annotations
 
 from ..aliases import Object
-from ..cluster import broker_names, names
+from ..cluster import names
 from ..cluster.managed_broker import find_managed_broker
 from ..context import ModuleContext
+from ..records.names import list_possible_broker_names
 from .kept import ClusterVolume, index_cluster_volumes
 
 
@@ -25,5 +26,5 @@ def read_cluster_volumes(
         ctx.namespace,
         ctx.name,
         names.find_data_pvc_template(statefulset) if statefulset else names.DEFAULT_PVC_TEMPLATE,
-        broker.name if broker else broker_name or broker_names.list_possible_names(ctx.name)[0],
+        broker.name if broker else broker_name or list_possible_broker_names(ctx.name)[0],
     )

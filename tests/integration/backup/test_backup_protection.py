@@ -76,7 +76,7 @@ def test_backup_of_20000_files_is_restored_and_its_restore_test_counts_after_the
     for number in range(20000):
         (folder / f"{number:06}.sst").write_text(str(number))
     backup = create_backup(members, pc_ordinal=2)
-    assert backup["files"] > 20000 and read_verified_manifest(members, backup["id"])["schema"] == 4
+    assert backup["files"] > 20000 and "unlisted" in read_verified_manifest(members, backup["id"])
     run_successfully(members, "drill")
     newer = create_backup(members, pc_ordinal=2, pc_keep_last=1)
     assert newer["removed"] == [backup["id"]]

@@ -8,7 +8,6 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import restic
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import BackupRef
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.job_runner import JobRunner
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import DataMoverConfig
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_options import (
@@ -19,6 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.clie
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import (
     build_pod_security_context,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.names import BackupRef
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from tests.integration.support.access.operator_account import Operator

@@ -8,7 +8,9 @@ import json
 import socket
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.signed_manifest import (
+    sign_fields,
+)
 
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
@@ -186,7 +188,7 @@ def remove_service_from_manifest(members, backup_id, key):
         members,
         "configmap",
         name,
-        data=manifests.serialize_manifest(manifest, manifests.sign_manifest(manifest, key)),
+        data=sign_fields(manifest, key).files,
     )
 
 

@@ -10,10 +10,10 @@ import uuid
 from datetime import UTC, datetime
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import BackupRef
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     LAST_RUN_ANNOTATION_PREFIX,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.names import BackupRef
 
 from testbed import execution_environment
 from tests.integration.broker.support import delete_namespace_and_volumes, restore

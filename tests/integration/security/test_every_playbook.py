@@ -19,7 +19,7 @@ import uuid
 
 import pytest
 import yaml
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import BACKUP_LABEL
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.names import BACKUP_LABEL
 
 from tests.integration.support.access.api_proxy import build_connection_options, faulty_api_proxy
 from tests.integration.support.cluster import NAME, QUICK_VARIABLES, XFS, Cluster, Object

@@ -13,7 +13,7 @@ import re
 import typing as t
 
 from ...aliases import Object
-from ...cluster.broker_names import list_possible_names
+from ...records.names import list_possible_broker_names
 from ...server import toml
 from .model import BrokerLogin, ProbeUnusable
 
@@ -85,7 +85,7 @@ def build_login(
                 " password."
             )
         labels = {f"{key}={value}" for key, value in (meta.get("labels") or {}).items()}
-        defaults = [f"app=robustmq,component={name}" for name in list_possible_names(cluster_name)]
+        defaults = [f"app=robustmq,component={name}" for name in list_possible_broker_names(cluster_name)]
         selectors = [secret["labels"]] if "labels" in secret else defaults
         if not any(labels.issuperset(map(str.strip, each.split(","))) for each in selectors):
             raise ProbeUnusable(

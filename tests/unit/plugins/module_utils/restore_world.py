@@ -21,11 +21,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     Reason,
     StatefulSetView,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import model
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.journal import (
     OriginalPvc,
+    PvcSettings,
     RestoreJournal,
+    SavedPvc,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.model import (
     POLICY_OPEN,
     POLICY_RESTRICTED,
@@ -37,7 +39,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
     PersistentVolumeView,
 )
 
-PVC_SETTINGS = {"size": "1Gi", "class": "ssd", "mode": "ReadWriteOnce", "labels": {}}
+PVC_SETTINGS = PvcSettings(size="1Gi", class_name="ssd", mode="ReadWriteOnce", labels={})
 # The journal of a new restore of the three-member cluster ns/pc.
 NEW_JOURNAL = RestoreJournal(
     "20261125-070501-4f3a", "new", "2026-11-25T07:05:01Z", "ns", "pc", "data", 0, 3, None, PVC_SETTINGS
@@ -185,7 +187,7 @@ class World:
     def build_initial_journal(self, journal: RestoreJournal) -> RestoreJournal:
         """Return the journal with the current PVCs and replica count as the originals."""
         original_pvcs = {
-            ordinal: OriginalPvc({"uid": pvc.uid, "spec": {}}, pvc.volume)
+            ordinal: OriginalPvc(SavedPvc(pvc.uid, {}), pvc.volume)
             for ordinal in range(3)
             if (pvc := self.pvcs.get(f"data-pc-{ordinal}"))
         }

@@ -13,6 +13,7 @@ import json
 import os
 import random
 import typing as t
+from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import (
@@ -21,7 +22,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup i
     key_files,
     manifests,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import Signature
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import mover_output
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
@@ -30,8 +30,27 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login import credential_expiry
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import parse_quantity
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records import state_annotations
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.journal import (
+    JOURNAL_KEY,
+    OriginalPvc,
+    PvcSettings,
+    RestoreJournal,
+    SavedPvc,
+    get_backup_id_of_unfinished_restore,
+    parse_journal,
+    serialize_journal,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.signed_manifest import (
+    MAX_DECOMPRESSED_BYTES,
+    Signature,
+    compress_for_annotation,
+    decompress_annotation,
+    read_restore_test_time,
+    sign_fields,
+    sign_restore_test_record,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import Redactor
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal, verify
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import verify
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.verify import MemberIdentity
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import metrics, protocol, toml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
@@ -44,6 +63,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.untruste
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.support.manifests import store_fields
 from tests.support.reports import parse_receipt
 from tests.unit.examples import choose_seeds
 
@@ -120,14 +140,21 @@ MANIFEST: Object = {
     "source": {"ordinal": 1, "id": 2, "claim": "c", "size": "1Gi", "class": "", "mode": "ReadWriteOnce"},
     "data": {"snapshot": {"name": "s", "content": "c", "handle": "h", "driver": "d"}},
     "groups": {"g": {"term": 3, "voters": [[1]], "nodes": {"1": "pc-0:1228"}}},
-    "files": [{"path": "a", "size": 1, "sha256": "0"}],
+    "files": [{"path": "a", "size": 1, "mode": "", "sha256": "0"}],
     "objects": [{"kind": "StatefulSet", "metadata": {"name": "pc"}}],
 }
 SHARDS: Object = {"node": 9, "shards": 1, "topic_count": 1, "topics": ["a"], "reason": "on_broker"}
 ALL_VOLUMES: Object = {
     **MANIFEST,
     "schema": 2,
-    "others": [{"source": {**MANIFEST["source"], "ordinal": 2}, "files": MANIFEST["files"], "bytes": 1}],
+    "others": [
+        {
+            "source": {**MANIFEST["source"], "ordinal": 2},
+            "data": MANIFEST["data"],
+            "files": MANIFEST["files"],
+            "bytes": 1,
+        }
+    ],
     "layout": {
         "copy_of": {"1": 1, "2": 2, "3": 1},
         "start_first": [1, 2],
@@ -137,14 +164,25 @@ ALL_VOLUMES: Object = {
     "shards": {"covered": [{**SHARDS, "reason": ""}], "not_covered": [SHARDS]},
 }
 JOURNAL: Object = json.loads(
-    journal.serialize_journal(
-        journal.RestoreJournal(
-            *("b", "r", "2026-11-25T07:05:01Z", "ns", "pc", "data", 0, 3, None, {"size": "1Gi"}),
-            old={0: journal.OriginalPvc({"uid": "u"}, "v")},
+    serialize_journal(
+        RestoreJournal(
+            *(
+                "b",
+                "r",
+                "2026-11-25T07:05:01Z",
+                "ns",
+                "pc",
+                "data",
+                0,
+                3,
+                None,
+                PvcSettings(size="1Gi", mode="", labels={}),
+            ),
+            old={0: OriginalPvc(SavedPvc("u", {}), "v")},
             new={1: "w"},
             newest={"g": 5},
         )
-    )[names.JOURNAL_KEY]
+    )[JOURNAL_KEY]
 )
 GROUP: Object = {
     "id": 1,
@@ -182,25 +220,23 @@ DOCUMENTS: t.Mapping[str, t.Any] = {
     "health": {"status": "not_ready", "reason": "raft", "checks": {"raft": True}},
     "refusal": {"kind": "Status", "message": "m", "details": {"causes": [{"reason": "r", "message": "m"}]}},
     "who": {"node_id": 1, "node_ip": "a"},
-    "proof": json.loads(manifests.sign_restore_test_record("b", "2026-11-25T07:05:01Z", KEY)),
+    "proof": json.loads(sign_restore_test_record("b", "2026-11-25T07:05:01Z", KEY)),
 }
 
 
 def read_manifest(content: str) -> None:
     """Parse a manifest that has a correct hash but no trusted signature, which anyone can create."""
     try:
-        signature = manifests.sign_manifest(json.loads(content), KEY)
+        signature = sign_fields(json.loads(content), KEY).signature
     except (ValueError, RecursionError, TypeError, AttributeError):
         signature = Signature("", "")
-    texts = {"manifest.json": content, "seal.json": json.dumps(signature._asdict())}
+    texts = {"manifest.json": content, "seal.json": json.dumps(vars(signature))}
     backup = manifests.parse_stored_backup(texts, "20261125-070501-4f3a", "cluster")
     for known in (None, (KEY[::-1],)):
         row = catalog.build_backup_row(backup, known, 1.8e9)
         if row["reason"] == "signature_unknown":
             verify.read_member_identities(backup.manifest)
-            verify.list_files_containing_member_id(
-                manifests.find_volume_for_member(backup.manifest, 3), ("a",)
-            )
+            verify.list_files_containing_member_id(backup.manifest.find_volume_for_member(3), ("a",))
             gaps.list_message_loss_warnings(backup.manifest)
 
 
@@ -208,7 +244,7 @@ def decompress(content: bytes) -> None:
     """Decompress the input as it is, and also after compressing it correctly."""
     for text in (content.decode(errors="replace"), base64.b64encode(gzip.compress(content, 1)).decode()):
         with contextlib.suppress(ValueError):
-            manifests.decompress_annotation(text)
+            decompress_annotation(text)
 
 
 def read_raft_status(content: bytes) -> None:
@@ -251,17 +287,17 @@ READERS = {
     "a manifest": Reader(adapt_text_parser(read_manifest), "manifest"),
     "a manifest of all volumes": Reader(adapt_text_parser(read_manifest), "all volumes"),
     "a restore test record": Reader(
-        adapt_text_parser(lambda content: manifests.read_restore_test_time(content, "b", (KEY,))), "proof"
+        adapt_text_parser(lambda content: read_restore_test_time(content, "b", (KEY,))), "proof"
     ),
     "a compressed manifest": Reader(decompress, "manifest"),
     "signing keys": Reader(key_files.parse_key_file, "who"),
     "a journal": Reader(
-        adapt_config_map_parser(journal.parse_journal, "pc-restore", names.JOURNAL_KEY),
+        adapt_config_map_parser(parse_journal, "pc-restore", JOURNAL_KEY),
         "journal",
         (ValueError,),
     ),
     "an unfinished restore": Reader(
-        adapt_config_map_parser(names.get_backup_id_of_unfinished_restore, "pc-restore", names.JOURNAL_KEY),
+        adapt_config_map_parser(get_backup_id_of_unfinished_restore, "pc-restore", JOURNAL_KEY),
         "journal",
     ),
     "a StatefulSet to recreate": Reader(READ_RECREATION, "set", (Refused,)),
@@ -391,22 +427,21 @@ def test_parsers_of_untrusted_input_do_not_crash_on_randomly_corrupted_documents
 
 
 def test_a_manifest_with_a_truncated_timestamp_is_malformed() -> None:
-    assert manifests.is_well_formed(ALL_VOLUMES)
-    assert manifests.is_well_formed(MANIFEST) and not manifests.is_well_formed(
-        {**MANIFEST, "created": "2026-11-25T07:05:0Z"}
-    )
+    assert store_fields(ALL_VOLUMES, KEY).is_readable
+    assert store_fields(MANIFEST, KEY).is_readable
+    assert not store_fields({**MANIFEST, "created": "2026-11-25T07:05:0Z"}, KEY).is_readable
 
 
 def test_backup_manifest_signature_with_non_ascii_characters_is_reported_as_signature_bad() -> None:
-    signature = manifests.sign_manifest(MANIFEST, KEY)
-    assert manifests.find_signature_problem(MANIFEST, signature, (KEY,)) == ""
-    assert manifests.find_signature_problem(MANIFEST, signature._replace(hmac="é"), (KEY,)) == "signature_bad"
+    signed = sign_fields(MANIFEST, KEY)
+    assert signed.find_problem((KEY,)) == ""
+    assert (
+        replace(signed, signature=replace(signed.signature, hmac="é")).find_problem((KEY,)) == "signature_bad"
+    )
 
 
 def test_manifest_annotation_decompression_is_limited_in_size() -> None:
     files = {"manifest.json": "a" * 1000}
-    assert manifests.decompress_annotation(manifests.compress_for_annotation(files)) == files
+    assert decompress_annotation(compress_for_annotation(files)) == files
     with pytest.raises(ValueError):
-        manifests.decompress_annotation(
-            manifests.compress_for_annotation({"manifest.json": "a" * manifests.MAX_DECOMPRESSED_BYTES})
-        )
+        decompress_annotation(compress_for_annotation({"manifest.json": "a" * MAX_DECOMPRESSED_BYTES}))

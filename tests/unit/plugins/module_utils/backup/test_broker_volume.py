@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
@@ -11,16 +12,22 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup i
     broker_volume,
     coverage,
     gaps,
-    manifests,
     retention,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.catalog import RetentionPolicy
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.layout import RestoreLayout
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import (
     BROKER_LABEL,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest import (
+    Lineage,
+    RestoreLayout,
+    SavedBroker,
+    ShardGroup,
+    ShardSummary,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import Shard
 
+from tests.support.manifests import ReadableBackup, build_manifest
 from tests.support.messages import mentions
 
 from ..cluster.test_evaluation import build_three_members
@@ -66,40 +73,38 @@ def test_backup_records_an_omission_when_a_managed_brokers_volume_cannot_be_copi
     assert mentions(omission, expected_text) if expected_text else not omission
 
 
+BROKER = SavedBroker("broker", "", {}, "", "ClusterIP", {})
+
+
+def omit_shard_of(node):
+    return ShardSummary((), (ShardGroup(node, 1, 1, ("topic",), "on_broker"),))
+
+
 def build_backup(day, fields):
-    manifest = {
-        "id": str(day),
-        "schema": 1,
-        "created": f"2026-01-0{day}T00:00:00Z",
-        "level": 2,
-        "data": {"snapshot": {}},
-        "cluster": {"profile": "v0_4", "replicas": 1},
-        "lineage": {"id": "1", "sequence": day},
-        "shards": {"not_covered": []},
-        **fields,
-    }
-    return manifests.StoredBackup(str(day), "cluster", manifest, manifests.Signature("", ""))
+    manifest = build_manifest(created=f"2026-01-0{day}T00:00:00Z", cluster={"profile": "v0_4", "replicas": 1})
+    changes = {"id": str(day), "lineage": Lineage("1", False, day), "shards": ShardSummary((), ()), **fields}
+    return ReadableBackup(replace(manifest, **changes))
 
 
 @pytest.mark.parametrize(
     "later_fields, expired",
     [
         ({"broker_omitted": "The PVC is missing."}, "13"),
-        ({"shards": {"not_covered": [{"node": 101, "reason": "on_broker"}]}}, "13"),
+        ({"shards": omit_shard_of(101)}, "13"),
         ({"shards": None}, "13"),
-        ({"shards": {"not_covered": [{"node": 102, "reason": "on_broker"}]}}, "123"),
-        ({"broker": {}, "shards": None}, "123"),
+        ({"shards": omit_shard_of(102)}, "123"),
+        ({"broker": BROKER, "shards": None}, "123"),
         ({}, "123"),  # the broker was removed with its topics
     ],
 )
 def test_retention_keeps_the_last_backup_with_the_brokers_volume_while_newer_backups_omit_that_volume(
     later_fields, expired
 ):
-    backups = [build_backup(day, {"broker": {}} if day < 3 else later_fields) for day in (4, 3, 2, 1)]
+    backups = [build_backup(day, {"broker": BROKER} if day < 3 else later_fields) for day in (4, 3, 2, 1)]
     selected, _warnings = retention.select_expired_backups(
         backups, backups[0].manifest, RetentionPolicy(1, 0, 0)
     )
-    assert [each["id"] for each in selected] == list(expired)
+    assert [each.id for each in selected] == list(expired)
 
 
 @pytest.mark.parametrize(
@@ -116,14 +121,13 @@ def test_backup_warns_of_message_loss_exactly_when_it_omits_the_volume_of_a_shar
 ):
     shards = [Shard(str(node), "topic", 0, node, (node,), (node,)) for node in leaders]
     layout = RestoreLayout({node: node if node in copied else 1 for node in (1, 2, 3)}, ())
-    manifest = {
-        **({"schema": 3, "broker": {}} if 101 in copied else {"schema": 2}),
-        "cluster": {"profile": "v0_4"},
-        "others": [],
-        "layout": {**layout.to_manifest(), "problems": []},
-        "shards": coverage.summarize_shard_coverage(shards, (1, 2, 3), copied),
-    }
+    manifest = replace(
+        build_manifest(cluster={"profile": "v0_4"}),
+        broker=BROKER if 101 in copied else None,
+        layout=layout,
+        shards=coverage.summarize_shard_coverage(shards, (1, 2, 3), copied),
+    )
     warnings = gaps.list_message_loss_warnings(manifest)
-    assert manifests.restores_every_member(manifest) == is_complete
+    assert manifest.restores_every_member == is_complete
     assert bool(warnings) != set(leaders).issubset(copied)
-    assert coverage.omits_all_messages(manifest["shards"]) != has_messages
+    assert manifest.shards.omits_all_messages != has_messages

@@ -7,15 +7,20 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifests
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.catalog import parse_timestamp
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import (
-    Signature,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import StoredBackup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest_schemas import SCHEMA
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.signed_manifest import (
+    SignedManifest,
     SigningKeys,
-    StoredBackup,
+    compute_key_id,
+    sign_restore_test_record,
 )
 from hypothesis import given
 from hypothesis import strategies as st
+
+from tests.support.manifests import store_fields
 
 Object = dict[str, t.Any]
 KEY, OTHER_KEY = (b"sixteen bytes...",), (b"another sixteen.",)
@@ -42,16 +47,18 @@ def build_stored_backup(
     change: Object | None = None, where: str = "cluster", backup: str = ID, **fields: t.Any
 ) -> StoredBackup:
     manifest = {**MANIFEST, "id": backup, **(change or {})}
-    return StoredBackup(backup, where, manifest, manifests.sign_manifest(manifest, KEY[0]), **fields)
+    return store_fields(manifest, KEY[0], where, **fields)
 
 
 def build_altered_backup() -> StoredBackup:
     original = build_stored_backup()
-    return StoredBackup(original.id, "cluster", {**original.manifest, "level": 3}, original.signature)
+    return StoredBackup(
+        original.id, "cluster", SignedManifest({**MANIFEST, "level": 3}, original.stored.signature)
+    )
 
 
-TRUNCATED = StoredBackup(ID, "storage", {"schema": 1, "id": ID}, Signature("", ""))  # fields were removed
-UNREADABLE = StoredBackup(ID, "cluster", {}, Signature("", ""), problem_code="manifest_damaged")
+TRUNCATED = StoredBackup(ID, "storage", SignedManifest({"schema": 1, "id": ID}))  # fields were removed
+UNREADABLE = StoredBackup(ID, "cluster", SignedManifest())
 VALIDITY_CASES: list[tuple[str, StoredBackup, bytes | None, str]] = [
     ("valid", build_stored_backup(), KEY, ""),
     ("level 1 is valid", build_stored_backup({"level": 1}), KEY, ""),
@@ -65,7 +72,7 @@ VALIDITY_CASES: list[tuple[str, StoredBackup, bytes | None, str]] = [
     ("snapshot deleted", build_stored_backup(is_data_lost=True), KEY, "snapshot_gone"),
     (
         "a newer schema",
-        build_stored_backup({"schema": max(manifests.SCHEMAS) + 1}),
+        build_stored_backup({"schema": SCHEMA + 1}),
         KEY,
         "manifest_unknown_schema",
     ),
@@ -91,7 +98,7 @@ def test_backup_catalog_row_shows_the_id_age_method_size_and_signing_key_of_a_va
         "proven": "",
         "created": CREATED,
         "age_seconds": HOUR,
-        "key": manifests.compute_key_id(KEY[0]),
+        "key": compute_key_id(KEY[0]),
     }
     assert catalog.build_backup_row(build_stored_backup(), KEY, NOW) == {
         **expected,
@@ -110,7 +117,7 @@ def test_backup_catalog_row_shows_the_id_age_method_size_and_signing_key_of_a_va
         UNREADABLE,
         build_altered_backup(),
         TRUNCATED,
-        build_stored_backup({"schema": max(manifests.SCHEMAS) + 1, "created": 7}),
+        build_stored_backup({"schema": SCHEMA + 1, "created": 7}),
     ],
     ids=["unreadable", "altered", "truncated", "newer schema"],
 )
@@ -121,12 +128,12 @@ def test_catalog_row_reports_no_fields_of_a_damaged_or_unknown_manifest(backup: 
 
 
 def test_backup_counts_as_restore_tested_only_with_a_validly_signed_restore_test_record() -> None:
-    record = manifests.sign_restore_test_record(ID, "2026-11-25T07:30:00Z", KEY[0])
+    record = sign_restore_test_record(ID, "2026-11-25T07:30:00Z", KEY[0])
     row = catalog.build_backup_row(build_stored_backup(restore_test_record=record), KEY, NOW)
     assert (row["level"], row["proven"]) == (3, "2026-11-25T07:30:00Z")
     for invalid_record in (
-        manifests.sign_restore_test_record(ID, CREATED, OTHER_KEY[0]),
-        manifests.sign_restore_test_record("20261125-070501-0000", CREATED, KEY[0]),
+        sign_restore_test_record(ID, CREATED, OTHER_KEY[0]),
+        sign_restore_test_record("20261125-070501-0000", CREATED, KEY[0]),
         CREATED,
         "{}",
     ):

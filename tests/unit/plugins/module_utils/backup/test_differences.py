@@ -2,6 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A backup of members that differ counts for nothing, displaces nothing, and restores one side's records."""
 
+from dataclasses import replace
+
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import (
     catalog,
@@ -13,30 +15,38 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup i
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest import (
+    Difference,
+    Lineage,
+    ShardGroup,
+    ShardSummary,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest_schemas import (
+    to_stored_fields,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import SNAPSHOT_EMPTY
 from ansible_collections.robustmq.placement_center.plugins.module_utils.status import protection
 
 from tests.compatibility.recordings import load_manifest
+from tests.support.manifests import ReadableBackup, store_fields
 
 from ..cluster.test_content import EQUAL_RECORDS, build_compared_members
 from ..cluster.test_evaluation import LIMITS
 
 KEYS = (b"k" * 32,)
 AGREED, _ROW = load_manifest("5c305314/v0_4", "backup")
-DIFFERED = AGREED | differences.build_manifest_keys(["Pod 3 has 1 more."], [1, 2, 3])
-OTHER_ORDINAL = next(each for each in (1, 2, 3) if each != AGREED["source"]["ordinal"])
+DIFFERED = replace(AGREED, difference=Difference(("Pod 3 has 1 more.",), (1, 2, 3)))
+OTHER_ORDINAL = next(each for each in (1, 2, 3) if each != AGREED.source.ordinal)
 
 
 def store(manifest):
-    return manifests.StoredBackup(
-        manifest["id"], "cluster", manifest, manifests.sign_manifest(manifest, KEYS[0])
-    )
+    return store_fields(to_stored_fields(manifest), KEYS[0])
 
 
 @pytest.mark.parametrize("keys", [KEYS, None], ids=["with the key", "without a key"])
 def test_backup_satisfies_no_age_limit(keys):
-    now = catalog.parse_timestamp(DIFFERED["created"]).timestamp()
+    now = catalog.parse_timestamp(DIFFERED.created).timestamp()
     row = catalog.build_backup_row(store(DIFFERED), keys, now)
     assert row["reason"] == ("members_differed" if keys else "signature_unknown")
     assert [each.reason for each in catalog.check_backup_freshness([row], 24, 0, now)] == ["backup_too_old"]
@@ -59,12 +69,14 @@ def test_backup_satisfies_no_age_limit(keys):
 def test_retention_keeps_the_newest_three_and_lets_none_displace_a_good_backup(history, keep_last, expired):
     """A history has one letter per backup, oldest first: G for a good one, D if the members differed."""
     taken = [
-        (AGREED if letter == "G" else DIFFERED) | {"id": str(n), "lineage": {"id": "1", "sequence": n}}
+        replace(AGREED if letter == "G" else DIFFERED, id=str(n), lineage=Lineage("1", False, n))
         for n, letter in enumerate(history, 1)
     ]
     policy = catalog.RetentionPolicy(keep_last)
-    found, warnings = retention.select_expired_backups(list(map(store, taken[::-1])), taken[-1], policy)
-    assert (sorted(int(each["id"]) for each in found), warnings) == (expired, [])
+    found, warnings = retention.select_expired_backups(
+        list(map(ReadableBackup, taken[::-1])), taken[-1], policy
+    )
+    assert (sorted(int(each.id) for each in found), warnings) == (expired, [])
 
 
 @pytest.mark.parametrize(
@@ -91,17 +103,16 @@ def test_other_refusals_copy_nothing(code, has_differing_members):
 
 
 def test_restore_gives_the_selected_members_copy_to_all_and_names_the_shards_that_this_loses():
-    row = {"shards": 1, "topic_count": 1, "topics": ["t"], "reason": ""}
-    shards = {"covered": [{**row, "node": node} for node in (1, 2, 3, 101)], "not_covered": []}
-    selected = differences.select_records_of_member(DIFFERED | {"shards": shards}, OTHER_ORDINAL)
-    sources = [manifests.find_volume_for_member(selected, each)["source"]["id"] for each in (1, 2, 3, 101)]
-    assert sources == [OTHER_ORDINAL] * 3 + [101] and manifests.is_well_formed(selected)
-    assert [each["node"] for each in selected["shards"]["covered"]] == [OTHER_ORDINAL, 101]
-    assert manifests.omits_member_messages(selected) and not manifests.read_record_digest(selected)
+    shards = ShardSummary(tuple(ShardGroup(node, 1, 1, ("t",), "") for node in (1, 2, 3, 101)), ())
+    selected = differences.select_records_of_member(replace(DIFFERED, shards=shards), OTHER_ORDINAL)
+    sources = [selected.find_volume_for_member(each).source.id for each in (1, 2, 3, 101)]
+    assert sources == [OTHER_ORDINAL] * 3 + [101] and store(selected).is_readable
+    assert [each.node for each in selected.shards.covered] == [OTHER_ORDINAL, 101]
+    assert selected.omits_member_messages and not selected.record_digest
 
 
 def test_only_a_verified_copy_can_be_selected_and_other_backups_ignore_the_choice():
-    only_main = AGREED | differences.build_manifest_keys([], [AGREED["source"]["ordinal"]])
+    only_main = replace(AGREED, difference=Difference((), (AGREED.source.ordinal,)))
     for manifest, ordinal in ((only_main, OTHER_ORDINAL), (DIFFERED, 101), (DIFFERED, 7)):
         with pytest.raises(BadInput):
             differences.select_records_of_member(manifest, ordinal)
@@ -111,11 +122,11 @@ def test_only_a_verified_copy_can_be_selected_and_other_backups_ignore_the_choic
 def test_manifest_with_many_files_stays_marked(monkeypatch):
     monkeypatch.setattr(file_lists, "MAX_LISTED_FILES", 1)
     shortened = file_lists.shorten_file_lists(DIFFERED, ())
-    assert "unlisted" in shortened and manifests.has_differing_members(shortened)
+    assert shortened.unlisted and shortened.difference
     assert manifests.read_broker_settings(shortened) == manifests.read_broker_settings(AGREED)
 
 
 @pytest.mark.parametrize("difference", [None, {}, {"findings": [], "restorable": ["1"]}])
 def test_unsigned_manifest_with_a_malformed_difference_is_damaged(difference):
-    backup = store(DIFFERED | {"difference": difference})
+    backup = store_fields(to_stored_fields(DIFFERED) | {"schema": 5, "difference": difference}, KEYS[0])
     assert catalog.find_problem_code(backup, None) == "manifest_damaged"

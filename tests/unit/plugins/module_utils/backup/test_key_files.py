@@ -7,26 +7,33 @@ from __future__ import annotations
 import base64
 import pathlib
 import typing as t
+from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifests
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.key_files import (
     LegacyKey,
     parse_key_file,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import (
-    Signature,
-    StoredBackup,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import StoredBackup
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import BackupStore
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.signed_manifest import (
+    SignedManifest,
+    compute_key_id,
+    parse_manifest_files,
+    read_restore_test_time,
+    sign_fields,
+    sign_restore_test_record,
+)
 
+from tests.support.manifests import build_fields, store_fields
 from tests.support.messages import mentions
 
 Object = dict[str, t.Any]
 OLD_KEY, NEW_KEY = b"sixteen bytes...", b"another sixteen."
-MANIFEST: Object = {"schema": 1, "id": "20261125-070501-4f3a"}
+MANIFEST: Object = build_fields()
 BINARY = bytes([200, 10, 7, 32]) * 8
 COMMENT = b"# the key of our backups\n"
 PEM = b"-----BEGIN PRIVATE KEY-----\nMIIEvQIBADAN\n-----END PRIVATE KEY-----"
@@ -144,12 +151,12 @@ def test_generated_signing_key_is_64_bytes_long_and_is_stored() -> None:
 
 
 def test_manifest_and_restore_test_record_verify_while_their_signing_key_is_known() -> None:
-    signature = manifests.sign_manifest(MANIFEST, OLD_KEY)
+    signature = sign_fields(MANIFEST, OLD_KEY).signature
     key_sets = [(OLD_KEY,), (NEW_KEY, OLD_KEY), (NEW_KEY,), (), None]
     expected = ["", "", "signature_bad", "signature_unknown", "signature_unknown"]
-    assert [manifests.find_signature_problem(MANIFEST, signature, each) for each in key_sets] == expected
-    record = manifests.sign_restore_test_record("b", "2026-11-25T07:05:01Z", OLD_KEY)
-    assert [bool(manifests.read_restore_test_time(record, "b", each)) for each in key_sets] == [
+    assert [SignedManifest(MANIFEST, signature).find_problem(each) for each in key_sets] == expected
+    record = sign_restore_test_record("b", "2026-11-25T07:05:01Z", OLD_KEY)
+    assert [bool(read_restore_test_time(record, "b", each)) for each in key_sets] == [
         True,
         True,
         False,
@@ -159,21 +166,18 @@ def test_manifest_and_restore_test_record_verify_while_their_signing_key_is_know
 
 
 def test_signature_records_its_key_id_and_a_forged_key_id_does_not_verify() -> None:
-    signature = manifests.sign_manifest(MANIFEST, OLD_KEY)
-    assert signature.key == manifests.compute_key_id(OLD_KEY) != manifests.compute_key_id(NEW_KEY)
-    assert manifests.parse_manifest(manifests.serialize_manifest(MANIFEST, signature)) == (
-        MANIFEST,
-        signature,
-    )
-    forged = manifests.sign_manifest(MANIFEST, NEW_KEY)._replace(key=signature.key)
-    assert manifests.find_signature_problem(MANIFEST, forged, (OLD_KEY,)) == "signature_bad"
+    signature = sign_fields(MANIFEST, OLD_KEY).signature
+    assert signature.key == compute_key_id(OLD_KEY) != compute_key_id(NEW_KEY)
+    assert parse_manifest_files(SignedManifest(MANIFEST, signature).files).signature == signature
+    forged = replace(sign_fields(MANIFEST, NEW_KEY).signature, key=signature.key)
+    assert SignedManifest(MANIFEST, forged).find_problem((OLD_KEY,)) == "signature_bad"
 
 
 def test_generating_a_new_signing_key_warns_only_if_backups_signed_with_an_earlier_key_exist() -> None:
-    signed = StoredBackup(MANIFEST["id"], "storage", MANIFEST, manifests.sign_manifest(MANIFEST, OLD_KEY))
+    signed = store_fields(MANIFEST, OLD_KEY)
     assert [reason.code for reason in catalog.warn_about_lost_signing_key([signed])] == ["signing_key_new"]
     assert (
-        catalog.warn_about_lost_signing_key([StoredBackup("b", "cluster", {}, Signature("", ""))])
+        catalog.warn_about_lost_signing_key([StoredBackup("b", "cluster", SignedManifest())])
         == catalog.warn_about_lost_signing_key([])
         == []
     )

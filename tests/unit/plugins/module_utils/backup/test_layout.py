@@ -14,10 +14,10 @@ from dataclasses import dataclass, field
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import layout
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.layout import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.layout import VolumeCopySet
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest import (
     LastLogIndexBounds,
     RestoreLayout,
-    VolumeCopySet,
 )
 
 from tests.unit.examples import choose_seeds

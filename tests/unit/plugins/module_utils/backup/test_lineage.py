@@ -4,8 +4,13 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, lineage
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest import Manifest
+
+from tests.support.manifests import build_manifest
 
 
 def run_backups(history: str) -> list[int]:
@@ -14,25 +19,29 @@ def run_backups(history: str) -> list[int]:
     A state is ``PVCS:COMMIT_INDEX``. Each letter is a PVC's UID, and the first PVC is copied. The prefix
     ``old-`` stands for a backup by version 0.2.0, without retention.
     """
-    stored: list[dict] = []
+    stored: list[Manifest] = []
     for number, state in enumerate(history.split()):
         pvcs, index = state.removeprefix("old-").split(":")
-        manifest: dict = {"id": str(number), "schema": 1, "cluster": {}, "source": {"claim_uid": pvcs[0]}}
-        manifest |= {"created": f"2026-11-20T12:0{number}:00Z", "fence": {"a": 1, "b": int(index)}}
+        manifest = build_manifest(
+            source={"claim_uid": pvcs[0]},
+            created=f"2026-11-20T12:0{number}:00Z",
+            fence={"a": 1, "b": int(index)},
+        )
+        manifest = replace(manifest, id=str(number))
         if state.startswith("old-"):
             stored.append(manifest)
             continue
-        manifest["cluster"]["pvc_uids"] = list(pvcs)
-        manifest["lineage"] = lineage.build_lineage(manifest, stored[-1] if stored else None)
+        manifest = replace(manifest, cluster=replace(manifest.cluster, pvc_uids=tuple(pvcs)))
+        manifest = replace(manifest, lineage=lineage.build_lineage(manifest, stored[-1] if stored else None))
         stored.append(manifest)
         candidates = [
-            catalog.RetentionCandidate(each["id"], each["created"], is_verified=True)
+            catalog.RetentionCandidate(each.id, each.created, is_verified=True)
             for each in stored
             if lineage.is_same_lineage(manifest, each)
         ]
         expired = catalog.select_expired_backup_ids(candidates, catalog.RetentionPolicy(keep_last=1))
-        stored = [each for each in stored if each["id"] not in expired]
-    return [int(each["id"]) for each in stored]
+        stored = [each for each in stored if each.id not in expired]
+    return [int(each.id) for each in stored]
 
 
 CASES = {

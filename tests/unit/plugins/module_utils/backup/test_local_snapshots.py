@@ -2,15 +2,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Snapshots that live with their volume: the warning, a restore without one node, and age limits."""
 
-import copy
+from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import (
     catalog,
     local_snapshots,
-    manifests,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest import Manifest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest_schemas import (
+    to_stored_fields,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.untrusted import read_record
 
 from tests.compatibility.recordings import load_manifest
 from tests.support.messages import mentions
@@ -20,7 +24,7 @@ RECORDED, ROW = load_manifest("a47eda2e/v0_4", "backup")
 
 def build_manifest(caught_up=(1, 2, 3)):
     """Return a manifest whose snapshots are on the nodes node-1 to node-3, and the broker's on node-101."""
-    manifest = copy.deepcopy(RECORDED)
+    manifest = to_stored_fields(RECORDED)
     for volume in (manifest, *manifest["others"]):
         volume["data"]["snapshot"]["node"] = {"openebs.io/nodeid": f"node-{volume['source']['ordinal']}"}
     manifest["layout"] |= {
@@ -28,7 +32,7 @@ def build_manifest(caught_up=(1, 2, 3)):
         "caught_up": list(caught_up),
         "leaders": dict.fromkeys(manifest["groups"], 1),
     }
-    return manifest
+    return read_record(Manifest, manifest)
 
 
 def test_warning_names_the_nodes_and_the_restic_command():
@@ -41,9 +45,9 @@ def test_warning_names_the_nodes_and_the_restic_command():
 @pytest.mark.parametrize("lost", [[1], [2], [3], [1, 3]])
 def test_member_whose_snapshot_is_lost_gets_another_members_copy(lost):
     manifest = local_snapshots.replace_lost_copies(build_manifest(), lost)
-    copy_of = manifests.read_restore_layout(manifest).copy_of
+    copy_of = manifest.layout.copy_of
     assert sorted(copy_of) == [1, 2, 3] and set(copy_of.values()).isdisjoint(lost)
-    assert manifests.restores_every_member(manifest)
+    assert manifest.restores_every_member
 
 
 @pytest.mark.parametrize("lost, caught_up", [([101], (1, 2, 3)), ([1, 2, 3], (1, 2, 3)), ([1], (1,))])
@@ -53,8 +57,8 @@ def test_restore_is_refused_without_a_complete_set_of_copies(lost, caught_up):
 
 
 def test_only_a_backup_that_failed_to_copy_a_ready_broker_satisfies_no_age_limit():
-    assert manifests.satisfies_age_limits(RECORDED | {"broker_omitted": "The PVC is missing."})
-    assert not manifests.satisfies_age_limits(RECORDED | {"broker_omitted": "Failed.", "broker_failed": True})
+    assert replace(RECORDED, broker_omitted="The PVC is missing.").satisfies_age_limits
+    assert not replace(RECORDED, broker_omitted="Failed.", broker_failed=True).satisfies_age_limits
 
 
 @pytest.mark.parametrize("complete, codes", [([False], ["messages_not_covered"]), ([False, True], [])])

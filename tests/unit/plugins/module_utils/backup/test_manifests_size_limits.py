@@ -11,14 +11,22 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import (
     file_lists,
     key_files,
-    manifests,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import BackupStore
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_output import HashedFile
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, PcError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login.kubeconfig import (
     read_documents,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest_schemas import (
+    to_stored_fields,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.volumes import (
+    HashedFile,
+    build_volume,
+    list_file_differences,
+)
+
+from tests.support.manifests import build_manifest
 
 KEY = b"0123456789abcdef" * 4
 
@@ -53,17 +61,13 @@ def test_endless_key_file_or_kubeconfig_is_rejected():
 
 def test_manifest_with_shortened_file_lists_still_detects_every_file_difference():
     files = [HashedFile(str(number), 1, "0644", f"{number:064}") for number in range(5000)]
-    other = manifests.build_manifest_file_fields(files[:2])
-    manifest = file_lists.shorten_file_lists(
-        {"schema": 2, "others": [other], **manifests.build_manifest_file_fields(files)}, ["0"]
-    )
-    main, second = manifests.list_volumes(manifest)
-    assert len(json.dumps(manifest)) < 1000 and manifests.count_files(manifest) == 5002
-    assert (
-        manifests.list_file_differences(main, files)
-        == manifests.list_file_differences(second, files[:2])
-        == []
-    )
+    base = build_manifest()
+    other = build_volume(base.source, {}, tuple(files[:2]), None, "B")
+    manifest = file_lists.shorten_file_lists(replace(base, files=tuple(files), others=(other,)), ["0"])
+    main, second = manifest.volumes
+    assert len(json.dumps(to_stored_fields(manifest))) < 1300 and manifest.file_count == 5002
+    assert not list_file_differences(main.files, files, main.unlisted)
+    assert not list_file_differences(second.files, files[:2], second.unlisted)
     changed = replace(files[-1], sha256="other")
     for damaged in (files[1:], files[:-1], [*files[:-1], changed], [*files, replace(changed, path="new")]):
-        assert manifests.list_file_differences(main, damaged)
+        assert list_file_differences(main.files, damaged, main.unlisted)

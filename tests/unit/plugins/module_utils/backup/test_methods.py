@@ -9,9 +9,13 @@ import pathlib
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests, methods, plan
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import methods, plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.methods import METHODS
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.formats import to_json_value
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.volumes import Location
+
+from tests.support.manifests import build_manifest
 
 Object = dict[str, t.Any]
 UTILS = pathlib.Path(__file__).parents[5] / "plugins" / "module_utils"
@@ -30,22 +34,21 @@ STORED_LOCATIONS: dict[str, Object] = {
 
 @pytest.mark.parametrize("name", METHODS)
 def test_storage_method_and_location_of_a_backup_are_read_from_its_manifest(name: str) -> None:
-    method, location = methods.find_storage_method_and_location(
-        {"id": "b", "data": {name: STORED_LOCATIONS[name]}}
-    )
-    assert method is METHODS[name] and location == STORED_LOCATIONS[name]
+    manifest = build_manifest(data={name: STORED_LOCATIONS[name]})
+    assert methods.find_storage_method("b", manifest) is METHODS[name]
+    assert to_json_value(manifest.location, omits_defaults=True) == STORED_LOCATIONS[name]
 
 
 @pytest.mark.parametrize("data", [{"tape": {"reel": 7}}, {}], ids=["method of a newer version", "no method"])
 def test_unknown_storage_method_is_rejected_and_named_in_the_error(data: Object) -> None:
     with pytest.raises(Refused) as caught:
-        methods.find_storage_method_and_location({"id": "b", "data": data})
+        methods.find_storage_method("b", build_manifest(data=data))
     assert caught.value.reason == "manifest_unknown_schema"
     assert next(iter(data), "none") in str(caught.value)
 
 
 def test_empty_manifest_has_an_empty_storage_location() -> None:
-    assert manifests.read_storage_location({}) == ("", {})
+    assert (build_manifest().storage_method, build_manifest().location) == ("", Location())
 
 
 @pytest.mark.parametrize("name", sorted(METHODS.keys() - set(plan.SOURCE_CHOICES)))

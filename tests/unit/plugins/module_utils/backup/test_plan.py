@@ -24,9 +24,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     PROFILE_ANNOTATION,
     STAGED_ANNOTATION,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_output import HashedFile
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.volumes import HashedFile
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import (
     PersistentVolumeView,
     StorageClassView,

@@ -9,10 +9,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import restic
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import (
-    BackupRef,
-    CopySource,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import CopySource
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.job_runner import (
     JobResult,
     JobRunner,
@@ -22,6 +19,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.j
     DataMoverTask,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.names import BackupRef
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.volumes import Location
 
 REF = BackupRef("ns", "pc", "20261125-070501-4f3a")
 FULL_ID, SHORT_ID = "3d" * 32, "3dd8abc9"
@@ -65,7 +64,7 @@ def test_invalid_restic_snapshot_id_is_never_passed_to_forget_dump_or_restore(sn
 
     with pytest.raises(Refused):
         restic.restore_into_pvc(
-            t.cast(JobRunner, runner), REF, {"snapshot": snapshot_id}, "fill", "claim", None
+            t.cast(JobRunner, runner), REF, Location(snapshot=snapshot_id), "fill", "claim", None
         )
     summary_runner = FakeJobRunner(
         {"message_type": "summary", "total_files_processed": 0, "snapshot_id": snapshot_id}

@@ -13,11 +13,11 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import retention, retention_run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.catalog import RetentionPolicy
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import BackupRef
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.methods import METHODS
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.job_runner import JobResult
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import DataMoverTask
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused, TimedOut
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.names import BackupRef
 
 NOW = "2026-11-26T00:00:00Z"
 DENIED = (
@@ -75,7 +75,9 @@ def apply_retention(repository: Repository, monkeypatch: pytest.MonkeyPatch) -> 
     """Expire the backups a and b. Return the backups that were reported as removed, and the warning."""
     deleted_manifests: list[str] = []
     monkeypatch.setattr(
-        retention, "select_expired_backups", lambda *args: ([{"id": name} for name in ("a", "b", "busy")], [])
+        retention,
+        "select_expired_backups",
+        lambda *args: ([SimpleNamespace(id=name) for name in ("a", "b", "busy")], []),
     )
     store = SimpleNamespace(
         list_backups=lambda keys: [],
@@ -90,7 +92,9 @@ def apply_retention(repository: Repository, monkeypatch: pytest.MonkeyPatch) -> 
         ref=BackupRef("ns", "pc", "new"),
         log=print,
     )
-    removed, warnings = retention_run.apply_retention(run, RetentionPolicy(keep_last=1), {"created": NOW})
+    removed, warnings = retention_run.apply_retention(
+        run, RetentionPolicy(keep_last=1), SimpleNamespace(created=NOW)
+    )
     assert removed == deleted_manifests
     assert [warning.code for warning in warnings] in ([], ["retention_failed"])
     return removed, "".join(warning.message for warning in warnings)

@@ -10,13 +10,13 @@ from dataclasses import replace
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import lineage, retention
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.catalog import RetentionPolicy
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import (
-    Signature,
-    StoredBackup,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.run import write_marker
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.volumes import Location
+
+from tests.support.manifests import ReadableBackup, build_manifest
 
 DAY = 86400
+BASE = build_manifest()
 
 
 class History:
@@ -66,32 +66,31 @@ class History:
         self.now, self.count = self.now + self.random.randrange(DAY), self.count + 1
         previous = lineage.find_previous(each.manifest for each in self.stored)
         backup_id = f"{self.now}-{self.count}"
-        has_marker = write_marker(self, ["pod"], backup_id, previous["id"] if previous else "")
-        manifest = {
-            "id": backup_id,
-            "schema": 1,
-            "created": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(self.now)),
-            "level": self.random.choice([0, 2, 2, 2]),
-            "data": self.random.choice(
-                [{"snapshot": {}}, {"snapshot": {}}, {"restic": {"repository": "s3:a"}}]
+        has_marker = write_marker(self, ["pod"], backup_id, previous.id if previous else "")
+        manifest = replace(
+            BASE,
+            id=backup_id,
+            created=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(self.now)),
+            level=self.random.choice([0, 2, 2, 2]),
+            data=self.random.choice(
+                [{"snapshot": Location()}] * 2 + [{"restic": Location(repository="s3:a")}]
             ),
-            "cluster": {"pvc_uids": list(self.pvcs), "profile": "contract", "replicas": 3},
-            "source": {},
-            "fence": {"group": self.index},
-        }
-        return {**manifest, "lineage": lineage.build_lineage(manifest, previous, has_marker)}
+            cluster=replace(BASE.cluster, pvc_uids=tuple(self.pvcs)),
+            fence={"group": self.index},
+        )
+        return replace(manifest, lineage=lineage.build_lineage(manifest, previous, has_marker))
 
     def back_up(self):
         manifest = self.start_backup()
-        self.stored.append(StoredBackup(manifest["id"], "cluster", manifest, Signature("", "")))
-        self.saved[manifest["id"]] = self.era, self.index, dict(self.records)
+        self.stored.append(ReadableBackup(manifest))
+        self.saved[manifest.id] = self.era, self.index, dict(self.records)
         policy = RetentionPolicy(*(self.random.randrange(3) for _rule in range(3)))
         listed = sorted(self.stored, key=lambda each: each.id, reverse=True)
-        expired_ids = {each["id"] for each in retention.select_expired_backups(listed, manifest, policy)[0]}
+        expired_ids = {each.id for each in retention.select_expired_backups(listed, manifest, policy)[0]}
 
-        restorable = [each.id for each in self.stored if each.manifest["level"] and not each.is_data_lost]
+        restorable = [each.id for each in self.stored if each.manifest.level and not each.is_data_lost]
         newest_by_era = {self.saved[backup_id][0]: backup_id for backup_id in restorable}
-        assert expired_ids.isdisjoint([*newest_by_era.values(), manifest["id"]])
+        assert expired_ids.isdisjoint([*newest_by_era.values(), manifest.id])
         assert all(self.saved[backup_id][0] == self.era for backup_id in expired_ids)
         if self.random.random() < 0.9:  # otherwise the deletion fails
             self.stored = [each for each in self.stored if each.id not in expired_ids]
@@ -114,4 +113,4 @@ def test_retention_keeps_the_newest_restorable_backup_from_before_each_rebuild_o
 def test_unfinished_backups_keep_the_lineage_id_of_the_last_stored_backup():
     history = History(0)
     history.back_up()
-    assert {history.start_backup()["lineage"]["id"] for _attempt in range(3)} == {history.stored[0].id}
+    assert {history.start_backup().lineage.id for _attempt in range(3)} == {history.stored[0].id}

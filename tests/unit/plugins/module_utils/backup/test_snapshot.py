@@ -9,15 +9,16 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import snapshot
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import BackupRef
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.names import BackupRef
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.volumes import Location
 
 from tests.support.messages import mentions
 
 Object = dict[str, t.Any]
 REF = BackupRef("ns", "pc", "20261125-070501-4f3a")
-LOCATION = {"name": "pc-b-20261125-070501-4f3a-s1", "content": "c", "handle": "snap-1", "driver": "ebs"}
+LOCATION = Location(name="pc-b-20261125-070501-4f3a-s1", content="c", handle="snap-1", driver="ebs")
 
 
 def build_runner(*namespaces: str) -> t.Any:

@@ -14,7 +14,7 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests, source_member
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import source_member
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.plan import BackupOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.source_member import (
     MissingRecordChecker,
@@ -28,6 +28,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import Observer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import commit_index
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.formats import to_json_value
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.signed_manifest import (
+    SignedManifest,
+    sign_manifest,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import (
     RecordComparison,
     RecordLists,
@@ -41,6 +46,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
+from tests.support.manifests import build_manifest
 from tests.support.messages import mentions
 
 from ..cluster.test_evaluation import LIMITS, build_raft_group_view, build_three_members
@@ -190,7 +196,7 @@ def test_backup_fails_when_the_copy_misses_more_records_than_it_has_unapplied_lo
     assert caught.value.reason == "content_missing" and backup_run.record_summary is None
     assert mentions(caught.value, "metadata_0", 3, 4)
     check_copy(backup_run, build_record_lists(w="a"), applied=97)  # the three are in its log
-    assert backup_run.record_summary and backup_run.record_summary["unapplied"] == 3
+    assert backup_run.record_summary and backup_run.record_summary.unapplied == 3
     check_copy(backup_run, build_record_lists(w="abcd"))
     assert backup_run.record_summary["records"].keys() == {"w"} and not backup_run.warnings
 
@@ -244,12 +250,11 @@ def test_record_summary_in_a_manifest_is_small_and_covered_by_the_signature() ->
     content = commit_index.summarize_records_in_copy(
         "metadata_0", build_raft_group_view(3), build_record_digest(many), 2**32
     )
-    text = manifests.to_canonical_json({"content": content})
+    text = SignedManifest({"content": to_json_value(content)}).text
     assert len(text) + len(ASCII_KEY_PREFIXES) * len("00000000") <= 8192, "a billion records of each kind"
-    manifest = {"schema": manifests.SCHEMA_ONE_VOLUME, "id": "b", "content": content}
-    signature = manifests.sign_manifest(manifest, b"key")
-    assert manifests.find_signature_problem(manifest, signature, (b"key",)) == ""
+    signed = sign_manifest(replace(build_manifest(), content=content), b"key")
+    assert signed.find_problem((b"key",)) == ""
     assert (
-        manifests.find_signature_problem({**manifest, "content": None}, signature, (b"key",))
+        SignedManifest({**signed.fields, "content": None}, signed.signature).find_problem((b"key",))
         == "manifest_damaged"
     )

@@ -14,10 +14,10 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import BackupRef
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.steps import BackupRun
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.volume import VolumeCopy
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.names import BackupRef
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 

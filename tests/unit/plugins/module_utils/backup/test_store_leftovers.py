@@ -9,9 +9,22 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests, snapshot
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import SigningKeys
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import BackupStore
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest_schemas import SCHEMA
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.names import (
+    BACKUP_LABEL,
+    build_backup_labels,
+    build_object_name,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.signed_manifest import (
+    SigningKeys,
+    compress_for_annotation,
+    sign_fields,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.volumes import Location
+
+from tests.support.manifests import build_fields
 
 Object = dict[str, t.Any]
 
@@ -50,9 +63,9 @@ class FakeKube:
 
 def build_object(kind: str, backup: str, part: str = "", **more: t.Any) -> Object:
     meta = {
-        "name": manifests.build_object_name("pc", backup, part),
+        "name": build_object_name("pc", backup, part),
         "namespace": "ns",
-        "labels": manifests.build_backup_labels("pc", backup),
+        "labels": build_backup_labels("pc", backup),
     }
     return {"kind": kind, "metadata": meta, **more}
 
@@ -60,8 +73,8 @@ def build_object(kind: str, backup: str, part: str = "", **more: t.Any) -> Objec
 def build_snapshot_content(
     backup: str, name: str, handle: str, snapshot_suffix: str = "s1", namespace: str = "ns"
 ) -> Object:
-    ref = {"name": manifests.build_object_name("pc", backup, snapshot_suffix), "namespace": namespace}
-    meta = {"name": name, "labels": manifests.build_backup_labels("pc", backup)}
+    ref = {"name": build_object_name("pc", backup, snapshot_suffix), "namespace": namespace}
+    meta = {"name": name, "labels": build_backup_labels("pc", backup)}
     return {
         "kind": "VolumeSnapshotContent",
         "metadata": meta,
@@ -73,18 +86,12 @@ def build_snapshot_content(
 def build_finished_config_map(**cluster: str) -> Object:
     """Return the manifest ConfigMap of a finished backup."""
     location = {
-        "name": manifests.build_object_name("pc", FINISHED_ID, "s1"),
+        "name": build_object_name("pc", FINISHED_ID, "s1"),
         "content": "snapcontent-done",
         "handle": "snap-done",
     }
-    manifest = {
-        "schema": manifests.SCHEMA_ONE_VOLUME,
-        "id": FINISHED_ID,
-        "cluster": {"namespace": "ns", **cluster},
-        "data": {"snapshot": location},
-        "files": [],
-    }
-    texts = manifests.serialize_manifest(manifest, manifests.sign_manifest(manifest, KEY))
+    manifest = build_fields(id=FINISHED_ID, cluster=cluster, data={"snapshot": location})
+    texts = sign_fields(manifest, KEY).files
     config_map = build_object("ConfigMap", FINISHED_ID, data=texts)
     config_map["metadata"]["labels"][manifests.STATE_LABEL] = manifests.STATE_COMPLETE
     return config_map
@@ -150,7 +157,7 @@ def test_backup_with_an_unreadable_manifest_has_its_job_listed_as_a_leftover_but
         build_object("VolumeSnapshot", FINISHED_ID, "s1"),
         build_snapshot_content(FINISHED_ID, "snapcontent-done", "snap-done"),
         build_object("Job", FINISHED_ID, "hash"),
-    ) == [("Job", manifests.build_object_name("pc", FINISHED_ID, "hash"))]
+    ) == [("Job", build_object_name("pc", FINISHED_ID, "hash"))]
 
 
 def test_snapshot_of_a_backup_with_an_edited_manifest_is_not_a_leftover() -> None:
@@ -169,25 +176,23 @@ def test_pod_owned_by_a_job_is_not_listed_as_a_separate_leftover() -> None:
     pod = build_object("Pod", KILLED_ID, "hash")
     pod["metadata"]["ownerReferences"] = [{"kind": "Job", "name": "x"}]
     assert list_leftovers(build_object("Job", KILLED_ID, "hash"), pod) == [
-        ("Job", manifests.build_object_name("pc", KILLED_ID, "hash"))
+        ("Job", build_object_name("pc", KILLED_ID, "hash"))
     ]
 
 
-def test_objects_of_a_backup_with_an_unknown_storage_method_are_not_leftovers() -> None:
+@pytest.mark.parametrize("changes", [{"data": {"tape": {}}}, {"schema": SCHEMA + 1, "data": 7}])
+def test_objects_of_a_backup_with_an_unknown_storage_method_or_schema_are_not_leftovers(
+    changes: Object,
+) -> None:
     config_map = build_finished_config_map()
-    manifest = {
-        "schema": manifests.SCHEMA_ONE_VOLUME,
-        "id": FINISHED_ID,
-        "cluster": {"namespace": "ns"},
-        "data": {"tape": {}},
-    }
-    config_map["data"] = manifests.serialize_manifest(manifest, manifests.sign_manifest(manifest, KEY))
+    manifest = build_fields(id=FINISHED_ID, **changes)
+    config_map["data"] = sign_fields(manifest, KEY).files
     kept = [
         build_object("PersistentVolumeClaim", FINISHED_ID, "tape"),
         build_object("VolumeSnapshot", FINISHED_ID, "s1"),
     ]
     assert list_leftovers(config_map, *kept, build_object("Job", KILLED_ID, "hash")) == [
-        ("Job", manifests.build_object_name("pc", KILLED_ID, "hash"))
+        ("Job", build_object_name("pc", KILLED_ID, "hash"))
     ]
 
 
@@ -199,18 +204,23 @@ def label_as_unfinished(config_map: Object) -> None:
 
 
 def label_as_another_backup(config_map: Object) -> None:
-    config_map["metadata"]["labels"][manifests.BACKUP_LABEL] = KILLED_ID
+    config_map["metadata"]["labels"][BACKUP_LABEL] = KILLED_ID
 
 
 def remove_snapshot_from_manifest(config_map: Object) -> None:
     """Replace the manifest with one that is well formed and has a correct hash, but no valid signature."""
     manifest = {**json.loads(config_map["data"]["manifest.json"]), "data": {}}
-    config_map["data"] = manifests.serialize_manifest(manifest, manifests.sign_manifest(manifest, b""))
+    config_map["data"] = sign_fields(manifest, b"").files
 
 
 def corrupt_storage_location(config_map: Object) -> None:
     manifest = {**json.loads(config_map["data"]["manifest.json"]), "data": "none"}
-    config_map["data"] = manifests.serialize_manifest(manifest, manifests.sign_manifest(manifest, b""))
+    config_map["data"] = sign_fields(manifest, b"").files
+
+
+def sign_damaged_manifest(config_map: Object) -> None:
+    manifest = {**json.loads(config_map["data"]["manifest.json"]), "files": "none"}
+    config_map["data"] = sign_fields(manifest, KEY).files
 
 
 def clear_data(config_map: Object) -> None:
@@ -232,6 +242,7 @@ def clear_data(config_map: Object) -> None:
         label_as_another_backup,
         remove_snapshot_from_manifest,
         corrupt_storage_location,
+        sign_damaged_manifest,
         clear_data,
     ],
 )
@@ -245,12 +256,12 @@ def test_tampered_configmap_never_makes_a_finished_backups_snapshot_a_leftover(
     ]
     if has_annotation:
         kept[1]["metadata"]["annotations"] = {
-            manifests.MANIFEST_ANNOTATION: manifests.compress_for_annotation(config_map["data"])
+            manifests.MANIFEST_ANNOTATION: compress_for_annotation(config_map["data"])
         }
     change(config_map)
     assert list_leftovers(
         config_map, *kept, build_object("Job", KILLED_ID, "hash"), signing_keys=signing_keys
-    ) == [("Job", manifests.build_object_name("pc", KILLED_ID, "hash"))]
+    ) == [("Job", build_object_name("pc", KILLED_ID, "hash"))]
 
 
 def test_snapshot_with_a_manifest_annotation_is_not_a_leftover_even_if_that_is_invalid() -> None:
@@ -264,7 +275,7 @@ def test_snapshot_with_a_manifest_annotation_is_not_a_leftover_even_if_that_is_i
 
 def test_temporary_manifest_configmap_is_a_leftover_and_not_a_finished_backup() -> None:
     config_map = build_finished_config_map()
-    config_map["metadata"]["name"] = manifests.build_object_name("pc", FINISHED_ID, "papers")
+    config_map["metadata"]["name"] = build_object_name("pc", FINISHED_ID, "papers")
     assert list_leftovers(config_map) == [("ConfigMap", config_map["metadata"]["name"])]
     backups = BackupStore(t.cast(Kube, FakeKube(config_map)), "ns", "pc").list_backups((KEY,))
     assert [each.is_finished for each in backups] == [False]
@@ -288,7 +299,7 @@ def test_backup_is_marked_as_lost_when_its_snapshot_no_longer_exists(
 
 def test_invalid_snapshot_handle_in_one_manifest_does_not_hide_other_backups_snapshots() -> None:
     kube = t.cast(Kube, FakeKube(build_snapshot_content(FINISHED_ID, "snapcontent-done", "snap-done")))
-    locations: dict[str, Object] = {"good": {"handle": "snap-done"}, "edited": {"handle": ["x"]}, "empty": {}}
+    locations = {"good": Location(handle="snap-done"), "edited": Location(handle="x"), "empty": Location()}
     assert snapshot.find_copies(kube, None, locations, None) == {
         "good": True,
         "edited": False,
@@ -300,14 +311,14 @@ def test_backup_with_an_edited_configmap_is_listed_from_its_snapshot_annotation(
     config_map = build_finished_config_map()
     snapshot_content = build_snapshot_content(FINISHED_ID, "snapcontent-done", "snap-done")
     snapshot_content["metadata"]["annotations"] = {
-        manifests.MANIFEST_ANNOTATION: manifests.compress_for_annotation(config_map["data"])
+        manifests.MANIFEST_ANNOTATION: compress_for_annotation(config_map["data"])
     }
     edited = {**config_map, "data": {**config_map["data"], "manifest.json": "{}"}}
     for stored_config_map, found_in in ((config_map, "cluster"), (edited, "storage")):
         (backup,) = BackupStore(
             t.cast(Kube, FakeKube(stored_config_map, snapshot_content)), "ns", "pc"
         ).list_backups((KEY,))
-        assert (backup.id, backup.found_in, backup.problem_code) == (FINISHED_ID, found_in, "")
+        assert (backup.id, backup.found_in, backup.stored.find_problem((KEY,))) == (FINISHED_ID, found_in, "")
 
 
 def test_pvc_with_backup_labels_but_an_unrelated_name_is_not_a_leftover() -> None:

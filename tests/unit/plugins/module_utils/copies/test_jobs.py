@@ -9,7 +9,6 @@ import typing as t
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import (
     DataMoverConfig,
@@ -19,11 +18,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import (
     build_pod_security_context,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.names import (
+    build_backup_labels,
+)
 
 Object = dict[str, t.Any]
 MOVER = DataMoverConfig(
     namespace="n",
-    labels=manifests.build_backup_labels("pc", "20261125-070501-4f3a"),
+    labels=build_backup_labels("pc", "20261125-070501-4f3a"),
     security_context=build_pod_security_context(1000),
     images={"restic": "restic/restic:0.18.1", "rclone": "rclone/rclone:1.76.0"},
     resources={"limits": {"memory": "1Gi"}},

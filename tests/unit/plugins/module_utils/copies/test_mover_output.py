@@ -11,9 +11,9 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils import reasons
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import mover_output
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_output import (
-    HashedFile,
     ResticProgress,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.volumes import HashedFile
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -13,7 +13,6 @@ import typing as t
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     POD_INDEX_LABEL,
     find_data_pvc_template,
@@ -28,6 +27,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.v
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import (
     DISABLED_DNS_SETTINGS,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.formats import to_json_value
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.names import (
+    build_backup_labels,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import RaftGroupView
 from hypothesis import given
 from hypothesis import strategies as st
@@ -39,7 +42,7 @@ from ..contract import CONTRACT_SET
 from .test_commit_index import observe_cluster
 
 Object = dict[str, t.Any]
-LABELS = manifests.build_backup_labels("placement-center", "20261125-070501-4f3a")
+LABELS = build_backup_labels("placement-center", "20261125-070501-4f3a")
 
 
 def build_statefulset(**pod_spec_fields: t.Any) -> Object:
@@ -221,8 +224,8 @@ def test_volume_copy_fails_verification_exactly_when_its_raft_log_or_term_lags_t
 
 
 def test_raft_state_summary_of_a_copy_is_json_serializable() -> None:
-    summary = commit_index.summarize_raft_state_of_copy({"g": ISOLATED_VIEW})
+    summary = to_json_value(commit_index.summarize_raft_state_of_copy({"g": ISOLATED_VIEW}))
     assert (
-        summary == {"g": {"last_log": 100, "applied": 95, "applied_term": None, "voters": [[1, 2, 3]]}}
+        summary == {"g": {"last_log": 100, "applied": 95, "voters": [[1, 2, 3]]}}
         and json.loads(json.dumps(summary)) == summary
     )

@@ -36,6 +36,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.support.manifests import build_manifest
+
 from .test_render import DEFAULTS, build_cluster_spec
 
 JWT = "an0therSecretOfTheTokens-0123456789"
@@ -465,7 +467,7 @@ OLD_COPY = admin_credentials.build_immutable_secret_copy(
 STATEFULSET = apply.build_desired_objects(
     build_cluster_spec("v0_4"), build_params(), build_facts(build_secret(**VALID_CREDENTIALS))
 )[-1]
-MANIFEST = {"objects": [STATEFULSET]}
+MANIFEST = build_manifest(objects=[STATEFULSET])
 CHANGED_SECRET = build_secret(**{**VALID_CREDENTIALS, "password": "another one"})
 # Case, existing Secrets, whether the StatefulSet exists, number of Secrets to create (None if the restore is
 # refused), whether the recreated StatefulSet references a different Secret copy.
@@ -488,7 +490,7 @@ RESTORE_CASES: list[tuple[str, list[dict[str, t.Any]], bool, int | None, bool]] 
 def test_restore_recreates_missing_admin_secrets_or_refuses_when_it_cannot(
     secrets: list[dict[str, t.Any]], statefulset_exists: bool, created_count: int | None, is_renamed: bool
 ) -> None:
-    original_manifest = json.dumps(MANIFEST)
+    original_manifest = json.dumps(MANIFEST.objects)
     try:
         manifest = admin_secret.add_missing_secrets_to_backup_manifest(
             t.cast(t.Any, FakeKube(*secrets)),
@@ -500,12 +502,12 @@ def test_restore_recreates_missing_admin_secrets_or_refuses_when_it_cannot(
     except Refused as exc:
         assert created_count is None and exc.reason == "named_missing"
         return
-    assert json.dumps(MANIFEST) == original_manifest, (
+    assert json.dumps(MANIFEST.objects) == original_manifest, (
         "the signed manifest is written back, so it must not change"
     )
-    new_secrets = [o for o in manifest["objects"] if o["kind"] == "Secret"]
+    new_secrets = [o for o in manifest.objects if o["kind"] == "Secret"]
     assert len(new_secrets) == created_count
-    statefulset = next(o for o in manifest["objects"] if o["kind"] == "StatefulSet")
+    statefulset = next(o for o in manifest.objects if o["kind"] == "StatefulSet")
     name = admin_credentials.get_referenced_secret_name(V0_4, statefulset["spec"]["template"])
     assert (name != OLD_COPY["metadata"]["name"]) == is_renamed
     assert not new_secrets or name in {o["metadata"]["name"] for o in new_secrets}

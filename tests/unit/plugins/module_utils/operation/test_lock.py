@@ -16,13 +16,26 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lock import (
     ClusterLock,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.journal import (
+    PvcSettings,
+    RestoreJournal,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal
 
 from tests.support.contexts import build_context
 
 BACKUP_ID = "20261125-070501-4f3a"
-UNFINISHED_JOURNAL = journal.RestoreJournal(
-    BACKUP_ID, "run", "2026-11-25T07:05:01Z", "ns", "pc", "data", 0, 3, 3, {}
+UNFINISHED_JOURNAL = RestoreJournal(
+    BACKUP_ID,
+    "run",
+    "2026-11-25T07:05:01Z",
+    "ns",
+    "pc",
+    "data",
+    0,
+    3,
+    3,
+    PvcSettings(size="1Gi", mode="", labels={}),
 )
 
 

@@ -15,15 +15,16 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.recover.
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.support.manifests import build_manifest
+
 from ..membership.state_builders import PROFILE, build_group_view, build_raft_addresses
 
 GROUP = PROFILE.kv_raft_group
-BACKUP = {
-    "id": "b",
-    "fence": {GROUP: 90},
-    "opened": {GROUP: {"applied": 90}},
-    "content": {"records": {"k": [50, "sum"]}},
-}
+BACKUP = build_manifest(
+    fence={GROUP: 90},
+    opened={GROUP: {"applied": 90}},
+    content={"group": GROUP, "unapplied": 0, "records": {"k": [50, "sum"]}},
+)
 
 
 def build_survivor(

@@ -12,16 +12,30 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import StatefulSetView
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.journal import (
+    PvcSettings,
+    RestoreJournal,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.act import RestoreExecutor
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import RestoreJournal
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.observe import (
     parse_persistent_volume,
 )
 
 Object = dict[str, t.Any]
 ID = "20261125-070501-4f3a"
-JOURNAL = RestoreJournal(ID, "run", "2026-11-25T07:05:01Z", "ns", "pc", "data", 0, 3, 3, {})
+JOURNAL = RestoreJournal(
+    ID,
+    "run",
+    "2026-11-25T07:05:01Z",
+    "ns",
+    "pc",
+    "data",
+    0,
+    3,
+    3,
+    PvcSettings(size="1Gi", mode="", labels={}),
+)
 
 
 class FakeKube:

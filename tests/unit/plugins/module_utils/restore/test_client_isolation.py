@@ -21,7 +21,9 @@ def describe_unblocked_clients(ingress: list[Object], policies: list[Object] | N
         return ObjectList(policies, "1")
 
     policy = {"spec": {"ingress": [{"from": ingress}]}} if ingress else {}
-    journal = SimpleNamespace(namespace="ns", name="pc", policy=policy, like={"labels": {"app": "robustmq"}})
+    journal = SimpleNamespace(
+        namespace="ns", name="pc", policy=policy, like=SimpleNamespace(labels={"app": "robustmq"})
+    )
     unused = t.cast(t.Any, None)
     kube = t.cast(t.Any, SimpleNamespace(list_objects=list_objects))
     return RestoreExecutor(

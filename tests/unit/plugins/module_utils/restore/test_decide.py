@@ -16,15 +16,17 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     parse_pvc_bindings_annotation,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.journal import (
+    OriginalPvc,
+    RestoreJournal,
+    SavedPvc,
+    parse_journal,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import (
     journal as restore_journal,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.decide import decide
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import (
-    OriginalPvc,
-    RestoreJournal,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.model import (
     POLICY_OPEN,
     RestoreProgressTracker,
@@ -204,16 +206,16 @@ def test_restore_keeps_clients_blocked_when_member_verification_times_out() -> N
 
 def test_restore_journal_round_trips_and_an_empty_journal_is_rejected() -> None:
     old = {
-        0: OriginalPvc({"uid": "u", "spec": {"a": 1}}, "pv-0"),
-        2: OriginalPvc({"uid": "w", "spec": {}}, ""),
+        0: OriginalPvc(SavedPvc("u", {"a": 1}), "pv-0"),
+        2: OriginalPvc(SavedPvc("w", {}), ""),
     }
     written = replace(
         NEW_JOURNAL, old=old, new={1: "pv-9"}, newest={"g": 3}, stopped=True, before=3, policy={"spec": {}}
     )
     config_map: dict[str, t.Any] = restore_journal.build_unsigned_config_map(written)
-    assert restore_journal.parse_journal(config_map) == written
+    assert parse_journal(config_map) == written
     with pytest.raises(ValueError, check=lambda error: mentions(error, "backup", "template", "replicas")):
-        restore_journal.parse_journal({"data": {"journal.json": "{}"}})
+        parse_journal({"data": {"journal.json": "{}"}})
 
 
 def test_restore_journal_builds_member_pvc_names_and_short_unique_staging_pvc_names() -> None:

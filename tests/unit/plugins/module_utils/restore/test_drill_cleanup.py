@@ -10,9 +10,12 @@ import typing as t
 from dataclasses import fields
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.journal import PvcSettings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.names import (
+    parse_object_name_suffix,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import drill_cleanup, objects
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.drill import RestoreTester
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.drill_cleanup import (
@@ -194,7 +197,16 @@ def test_drill_cleanup_keeps_a_prepared_namespace_and_deletes_the_network_policy
 @pytest.mark.parametrize("max_writes", range(4))
 def test_drill_cleanup_finds_a_volume_wherever_its_move_to_the_member_pvc_was_killed(max_writes: int) -> None:
     journal = objects.DrillJournal(
-        ID, "drill", "", "ns", "pc", "data", 0, 1, None, {"size": "1Gi", "class": "", "mode": "x"}
+        ID,
+        "drill",
+        "",
+        "ns",
+        "pc",
+        "data",
+        0,
+        1,
+        None,
+        PvcSettings(size="1Gi", class_name="", mode="x", labels={}),
     )
     staging_pvc = build_pvc(f"ns/{STAGING_PVC}", "pv")
     kube = FakeKube(
@@ -216,9 +228,9 @@ def test_drill_cleanup_finds_a_volume_wherever_its_move_to_the_member_pvc_was_ki
 def test_scratch_namespace_name_is_recognized_only_for_its_own_cluster(name: str) -> None:
     namespace = objects.build_scratch_namespace_name(name, ID)
     assert (
-        manifests.parse_object_name_suffix(name, namespace) == objects.SCRATCH_NAMESPACE_SUFFIX
-        and manifests.parse_object_name_suffix("other", namespace) is None
+        parse_object_name_suffix(name, namespace) == objects.SCRATCH_NAMESPACE_SUFFIX
+        and parse_object_name_suffix("other", namespace) is None
     )
-    assert manifests.parse_object_name_suffix(
+    assert parse_object_name_suffix(
         name, f"{namespace}s"
-    ) != objects.SCRATCH_NAMESPACE_SUFFIX and not manifests.parse_object_name_suffix(name, "kube-system")
+    ) != objects.SCRATCH_NAMESPACE_SUFFIX and not parse_object_name_suffix(name, "kube-system")

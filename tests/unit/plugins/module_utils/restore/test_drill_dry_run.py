@@ -16,8 +16,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
     Refused,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.journal import PvcSettings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import drill_dry_run, objects
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+
+from tests.support.manifests import build_manifest
 
 from ..contract import CONTRACT_SET
 from ..copies.test_jobs import MOVER
@@ -34,12 +37,18 @@ JOURNAL = objects.DrillJournal(
     first=0,
     replicas=3,
     before=None,
-    like={"size": "1Gi", "class": "ssd", "mode": "ReadWriteOnce"},
+    like=PvcSettings(size="1Gi", class_name="ssd", mode="ReadWriteOnce", labels={}),
 )
-MANIFEST = {
-    "groups": {"metadata_0": {"nodes": {str(i): f"pc-{i - 1}.h.prod.svc:1228" for i in (1, 2, 3)}}},
-    "objects": [{"kind": "ConfigMap", "metadata": {"name": "pc-config", "namespace": "prod"}, "data": {}}],
-}
+MANIFEST = build_manifest(
+    groups={
+        "metadata_0": {
+            "term": 1,
+            "voters": [],
+            "nodes": {str(i): f"pc-{i - 1}.h.prod.svc:1228" for i in (1, 2, 3)},
+        }
+    },
+    objects=[{"kind": "ConfigMap", "metadata": {"name": "pc-config", "namespace": "prod"}, "data": {}}],
+)
 
 
 class FakeKube:

@@ -9,17 +9,23 @@ import typing as t
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import JOURNAL_KEY
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.journal import (
+    JOURNAL_KEY,
+    OriginalPvc,
+    RestoreJournal,
+    SavedPvc,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.names import (
+    build_restore_labels,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal, observe, plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.decide import decide
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import (
     RETAINED_ANNOTATION,
     SIGNATURE_KEY,
     JournalSigner,
-    OriginalPvc,
-    RestoreJournal,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.model import (
     RestoreRunOptions,
@@ -33,7 +39,7 @@ from ..restore_world import NEW_JOURNAL
 
 Object = dict[str, t.Any]
 SIGNER = JournalSigner("ns", "pc", (b"a key that is long enough", b"the one before"))
-LABELS = journal.build_restore_labels("pc", NEW_JOURNAL.backup)
+LABELS = build_restore_labels("pc", NEW_JOURNAL.backup)
 
 
 def get_rejection_reason(signer: JournalSigner, config_map: Object) -> str:
@@ -174,7 +180,7 @@ VOLUME_CASES: list[tuple[str, Object, bool, bool]] = [
     ),
     (
         "restored from another backup",
-        build_volume("ns", "data-pc-0", journal.build_restore_labels("pc", "x")),
+        build_volume("ns", "data-pc-0", build_restore_labels("pc", "x")),
         True,
         False,
     ),
@@ -227,12 +233,12 @@ def observe_restore(forged_journal: RestoreJournal, volumes: t.Mapping[str, Obje
         "kv_client": None,
     }
     return observe.RestoreObserver(
-        **parts, health_limits=LIMITS, manifest={}, signer=JournalSigner("ns", "pc")
+        **parts, health_limits=LIMITS, manifest=None, signer=JournalSigner("ns", "pc")
     ).observe()
 
 
 TEAM_B = {"pv-team-b": build_volume("team-b", "data-shop-0")}
-FOREIGN_PVC = OriginalPvc({"uid": "u", "spec": {}}, "pv-team-b")
+FOREIGN_PVC = OriginalPvc(SavedPvc("u", {}), "pv-team-b")
 
 
 @pytest.mark.parametrize("is_rolling_back", [False, True], ids=["rollback requested", "rollback in progress"])
@@ -255,7 +261,7 @@ def test_restore_rollback_plan_distinguishes_deleted_volumes_from_kept_volumes()
         "live": build_volume("ns", "data-pc-2"),
     }
     in_progress = replace(
-        NEW_JOURNAL, new={0: "copy", 2: "live"}, old={0: OriginalPvc({"uid": "u", "spec": {}}, "before")}
+        NEW_JOURNAL, new={0: "copy", 2: "live"}, old={0: OriginalPvc(SavedPvc("u", {}), "before")}
     )
     lines = "\n".join(plan.format_rollback_plan(observe_restore(in_progress, own_volumes), in_progress))
     _heading, restored, *volumes = lines.splitlines()

@@ -14,12 +14,18 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     PROFILE_ANNOTATION,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import client_access
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.journal import (
+    OriginalPvc,
+    PvcSettings,
+    SavedPvc,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest import Marker
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.volumes import HashedFile
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import (
     manifest_objects,
     objects,
     verify,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import OriginalPvc
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.plan import (
     RestoreOptions,
     TargetClusterState,
@@ -35,6 +41,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.verify import MemberIdentity
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
+from tests.support.manifests import build_fields, build_manifest, store_fields
 from tests.support.messages import are_distinct, mentions
 
 from ..restore_world import NEW_JOURNAL
@@ -85,7 +92,7 @@ POLICY: Object = {
         ],
     },
 }
-MANIFEST: Object = {
+FIELDS: Object = {
     "id": NEW_JOURNAL.backup,
     "cluster": {
         "namespace": "ns",
@@ -116,6 +123,8 @@ MANIFEST: Object = {
     "objects": [STS, POLICY],
     "files": [],
 }
+MANIFEST = build_manifest(**FIELDS)
+BACKUP = store_fields(build_fields(), b"key")
 TARGET = TargetClusterState(
     "ns", "pc", statefulset=STS, storage_class={"provisioner": "kubernetes.io/aws-ebs"}
 )
@@ -251,32 +260,27 @@ def test_restore_preconditions_report_each_problem_of_the_target_cluster_by_reas
 def test_restore_takes_the_server_profile_from_the_manifest_and_refuses_a_mismatch(
     backup_profile: str, requested: str, expected: str, codes: list[str]
 ) -> None:
-    manifest = {"cluster": {"profile": backup_profile}}
+    manifest = build_manifest(cluster={"profile": backup_profile})
     profile = resolve_server_profile(manifest, requested)
     assert (
         profile.name == expected
         and [r.reason for r in check_server_profile_matches_backup(manifest, profile)] == codes
     )
-    assert resolve_server_profile({}, "auto").name == "contract", (
-        "a damaged manifest is refused for that, and not here"
-    )
 
 
 def test_restore_requires_the_repository_secret_and_a_valid_or_explicitly_waived_signature() -> None:
-    restic = {**MANIFEST, "data": {"restic": {"repository": "r", "snapshot": "s"}}}
+    restic = build_manifest(**{**FIELDS, "data": {"restic": {"repository": "r", "snapshot": "s"}}})
     assert [
         r.reason for r in check_preconditions(restic, replace(TARGET, mover_secret_exists=False), OPTIONS)
     ] == ["secret_missing"]
-    assert [
-        r.reason for r in check_manifest_usable("b", "signature_bad", replace(OPTIONS, accept_unsigned=True))
-    ] == ["signature_bad"]
-    assert [r.reason for r in check_manifest_usable("b", "signature_unknown", OPTIONS)] == [
-        "signature_unknown"
+    assert [r.reason for r in check_manifest_usable(BACKUP, "signature_bad", accept_unsigned=True)] == [
+        "signature_bad"
     ]
+    assert [r.reason for r in check_manifest_usable(BACKUP, "signature_unknown")] == ["signature_unknown"]
     assert (
-        check_manifest_usable("b", "signature_unknown", replace(OPTIONS, accept_unsigned=True))
+        check_manifest_usable(BACKUP, "signature_unknown", accept_unsigned=True)
         == []
-        == check_manifest_usable("b", "", OPTIONS)
+        == check_manifest_usable(BACKUP, "")
     )
 
 
@@ -292,7 +296,7 @@ def test_restore_plan_reports_the_exact_range_of_lost_log_entries() -> None:
     assert mentions(format_lost_log_entries(unknown), "g", 831) and "None" not in format_lost_log_entries(
         unknown
     )
-    (unopened,) = list_lost_log_entries({**MANIFEST, "opened": None}, {"g": 1040})
+    (unopened,) = list_lost_log_entries(replace(MANIFEST, opened=None), {"g": 1040})
     assert unopened["first"] == 813, "for an unopened copy, only the commit index at backup start is certain"
 
 
@@ -339,7 +343,7 @@ def test_restore_recreates_required_objects_in_order_and_the_statefulset_with_ze
         and STS["spec"]["replicas"] == 3
     )
     config = {"kind": "ConfigMap", "metadata": {"name": "old-config"}}
-    manifest = {**MANIFEST, "objects": [STS, config]}
+    manifest = replace(MANIFEST, objects=[STS, config])
     assert manifest_objects.list_required_objects(manifest, STS) == ["StatefulSet/pc"], (
         "the existing StatefulSet does not mount this ConfigMap"
     )
@@ -350,21 +354,14 @@ def test_restore_recreates_required_objects_in_order_and_the_statefulset_with_ze
 
 
 def test_restored_pvc_fits_the_backup_and_a_rolled_back_pvc_gets_its_original_settings() -> None:
-    assert objects.build_pvc_settings(MANIFEST, STS, "data") == {
-        "size": "2Gi",
-        "class": "ssd",
-        "mode": "ReadWriteOnce",
-        "labels": {"app": "robustmq"},
-    }
+    assert objects.build_pvc_settings(MANIFEST, STS, "data") == PvcSettings(
+        size="2Gi", class_name="ssd", mode="ReadWriteOnce", labels={"app": "robustmq"}
+    )
     journal = replace(
         NEW_JOURNAL,
         old={
             0: OriginalPvc(
-                {
-                    "uid": "u",
-                    "labels": {"a": "b"},
-                    "spec": {"storageClassName": "x", "dataSource": {}, "volumeName": "old"},
-                },
+                SavedPvc("u", {"storageClassName": "x", "dataSource": {}, "volumeName": "old"}, {"a": "b"}),
                 "old",
             )
         },
@@ -398,15 +395,21 @@ def test_member_id_rewrite_changes_the_id_and_address_but_not_the_raft_vote() ->
 
 def test_restore_extracts_each_file_from_a_job_log_by_its_hash_in_the_backup_manifest() -> None:
     texts = {"a/b": "one\n", "c": "two"}
-    rows = [{"path": p, "size": 0, "sha256": verify._compute_sha256(text)} for p, text in texts.items()]
+    files = tuple(HashedFile(path, 0, "", verify._compute_sha256(text)) for path, text in texts.items())
     log = "two\n--\none\n\n--\n"
-    assert verify.extract_files_from_job_log(log, "\n--\n", {"files": rows}, ["a/b", "c"]) == texts
-    assert verify.extract_files_from_job_log("two\n--\n", "\n--\n", {"files": rows}, ["a/b", "c"]) is None
+    assert (
+        verify.extract_files_from_job_log(log, "\n--\n", replace(MANIFEST, files=files), ["a/b", "c"])
+        == texts
+    )
+    assert (
+        verify.extract_files_from_job_log("two\n--\n", "\n--\n", replace(MANIFEST, files=files), ["a/b", "c"])
+        is None
+    )
     assert verify.build_config_map_data_for_member_id_files(texts, {}) == {"a.b": "one\n", "c": "two"}
 
 
 def test_restored_member_that_does_not_return_the_test_value_is_reported() -> None:
-    (missing,) = verify.check_members_return_test_value({"key": "k", "value": "v"}, {0: "v", 1: "", 2: "v"})
+    (missing,) = verify.check_members_return_test_value(Marker("k", "v"), {0: "v", 1: "", 2: "v"})
     assert missing.code == "canary_missing" and missing.member == 1 and mentions(missing.message, "k", "v")
-    (silent,) = verify.check_members_return_test_value({"key": "k", "value": "v"}, {1: None})
+    (silent,) = verify.check_members_return_test_value(Marker("k", "v"), {1: None})
     assert silent.member == 1 and are_distinct(silent.message, missing.message)

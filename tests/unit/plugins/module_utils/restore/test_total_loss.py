@@ -5,8 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests, restic_tags
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import StoredBackup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import restic_tags
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import class_change, clones
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.backup_source import (
     BackupSearch,
@@ -14,6 +13,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.missing_choices import (
     MissingChoices,
 )
+
+from tests.support.manifests import store_fields
 
 KEY = b"sixteen bytes..."
 MANIFEST = {
@@ -36,7 +37,7 @@ def format_id(day):
 
 def build_backup(day=1, uid="a", found_in="repository", **changes):
     manifest = {**MANIFEST, "id": format_id(day), "cluster": {**MANIFEST["cluster"], "uid": uid}, **changes}
-    return StoredBackup(manifest["id"], found_in, manifest, manifests.sign_manifest(manifest, KEY))
+    return store_fields(manifest, KEY, found_in)
 
 
 @pytest.mark.parametrize(
@@ -117,7 +118,7 @@ def test_missing_storage_class_is_replaced_only_by_the_one_obvious_class(names, 
     [
         ({"connectors": []}, []),
         ({"connectors": ["to\x1b[2K\nkafka"]}, ["to kafka"]),
-        ({"content": {"records": {"connectors": [2, "0"]}}}, ["2 whose names"]),
+        ({"content": {"group": "g", "unapplied": 0, "records": {"connectors": [2, "0"]}}}, ["2 whose names"]),
         ({}, ["any that the cluster had"]),
     ],
 )
@@ -128,8 +129,10 @@ def test_plan_of_a_clone_names_or_counts_the_connectors(keys, texts):
 
 def test_latest_reads_the_ends_of_each_series_and_every_manifest_of_an_earlier_release():
     def build_snapshot(day, sequence, lineage="one", **changes):
-        backup = build_backup(day, lineage={"id": lineage, "sequence": sequence}, **changes)
-        return {"id": day, "tags": [restic_tags.build_series_tag(backup.manifest, backup.signature)]}
+        backup = build_backup(
+            day, lineage={"id": lineage, "includes_unmarked": False, "sequence": sequence}, **changes
+        )
+        return {"id": day, "tags": [restic_tags.build_series_tag(backup.manifest, backup.stored.signature)]}
 
     snapshots = [{"id": day, "tags": []} for day in (1, 2, 3)]
     snapshots += [build_snapshot(day, sequence) for day, sequence in ((4, 4), (5, 10), (6, 6), (7, 9))]

@@ -4,13 +4,18 @@
 
 from __future__ import annotations
 
-import json
 import typing as t
-from dataclasses import fields
+from dataclasses import fields, replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import commit_index
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest import (
+    Manifest,
+    Marker,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest_schemas import (
+    to_stored_fields,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import (
     drill_members,
     objects,
@@ -24,6 +29,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.c
     RecordLists,
     build_record_digest,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.untrusted import read_record
 
 from tests.support.messages import mentions
 
@@ -35,12 +41,12 @@ from .test_plan import MANIFEST
 BACKUP_RECORDS = {**build_record_lists(w="abc", x="de"), "/": build_record_lists(o="op")["o"]}
 
 
-def build_manifest(applied: int = 100) -> dict[str, t.Any]:
+def build_manifest(applied: int = 100) -> Manifest:
     """Return the manifest of a copy whose raft log ends at index 100."""
     content = commit_index.summarize_records_in_copy(
         "g", build_raft_group_view(3, applied=applied), build_record_digest(BACKUP_RECORDS), 0
     )
-    return t.cast("dict[str, t.Any]", json.loads(json.dumps({**MANIFEST, "content": content})))
+    return read_record(Manifest, to_stored_fields(replace(MANIFEST, content=content)))
 
 
 # a member's records; the copy's applied index; the number of missing records if clients may have written
@@ -83,12 +89,14 @@ def test_restored_member_that_cannot_list_its_records_fails_verification() -> No
 
 
 @pytest.mark.parametrize(
-    "older", [MANIFEST, {**MANIFEST, "content": None}], ids=["no content field", "content is null"]
+    "older",
+    [MANIFEST, read_record(Manifest, {**to_stored_fields(MANIFEST), "content": None})],
+    ids=["no content field", "content is null"],
 )
-def test_restore_plan_mentions_once_that_a_manifest_has_no_record_summary(older: dict[str, t.Any]) -> None:
-    def count_notices(manifest: dict[str, t.Any]) -> int:
+def test_restore_plan_mentions_once_that_a_manifest_has_no_record_summary(older: Manifest) -> None:
+    def count_notices(manifest: Manifest) -> int:
         plan_lines = plan.format_restore_plan(
-            {**manifest, "level": 2, "method": "snapshot", "grade": "B", "created": ""},
+            manifest,
             NEW_JOURNAL,
             (),
             (),
@@ -96,8 +104,8 @@ def test_restore_plan_mentions_once_that_a_manifest_has_no_record_summary(older:
         )
         return sum(verify.CONTENT_NOT_RECORDED_MESSAGE in line for line in plan_lines)
 
-    assert (manifests.read_record_digest(older), count_notices(older)) == ({}, 1)
-    assert (set(manifests.read_record_digest(build_manifest())), count_notices(build_manifest())) == (
+    assert (older.record_digest, count_notices(older)) == ({}, 1)
+    assert (set(build_manifest().record_digest), count_notices(build_manifest())) == (
         {"w", "x"},
         0,
     )
@@ -117,11 +125,11 @@ class FakeKvClient:
 
 
 def verify_restored_members(
-    monkeypatch: pytest.MonkeyPatch, records: RecordLists, manifest: dict[str, t.Any]
+    monkeypatch: pytest.MonkeyPatch, records: RecordLists, manifest: Manifest
 ) -> tuple[list[str], FakeKvClient]:
     """Verify restored members that all have these records. Return the failure codes and the client."""
     monkeypatch.setattr(observe, "read_member_records", lambda *_args: records)
-    full_manifest = {**manifest, "fence": {"g": 100}, "canary": {"key": "canary", "value": "b"}}
+    full_manifest = replace(manifest, fence={"g": 100}, canary=Marker("canary", "b"))
     kv_client = FakeKvClient()
     parts: dict[str, t.Any] = {
         "kube": None,
@@ -131,7 +139,7 @@ def verify_restored_members(
     observer = observe.RestoreObserver(
         **parts, health_limits=LIMITS, manifest=full_manifest, signer=JournalSigner("ns", "pc")
     )
-    return [r.code for r in observer._find_verification_failures(NEW_JOURNAL)], kv_client
+    return [r.code for r in observer._find_verification_failures(NEW_JOURNAL, full_manifest)], kv_client
 
 
 def test_restore_sends_its_test_write_only_after_the_record_comparison_passes(
@@ -168,12 +176,12 @@ def test_restore_verification_reports_content_lost_for_a_member_missing_sessions
         "sessions": build_record_lists(s="abc")["s"],
         APPLIED_ENTRIES_KEY: build_record_lists(a="a")["a"],
     }
-    with_sessions = {
-        **MANIFEST,
-        "content": commit_index.summarize_records_in_copy(
+    with_sessions = replace(
+        MANIFEST,
+        content=commit_index.summarize_records_in_copy(
             "g", build_raft_group_view(3, applied=100), build_record_digest(copy), 0
         ),
-    }
+    )
     failures = verify.check_for_missing_records(
         with_sessions,
         {0: copy, 1: {**copy, "sessions": build_record_lists(s="a")["s"]}},

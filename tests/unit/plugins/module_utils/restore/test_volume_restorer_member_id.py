@@ -7,8 +7,8 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_output import HashedFile
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.volumes import HashedFile
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import verify
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.volume_restorer import (
     VolumeRestorer,

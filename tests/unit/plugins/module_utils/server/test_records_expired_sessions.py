@@ -7,8 +7,9 @@ from array import array
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import calls, content, records
+
+from tests.support.manifests import build_manifest
 
 from .test_records import NOW, V0_4, FakeMember, build_kube, compare, encode, no_lag, read_records
 
@@ -103,15 +104,17 @@ def test_restored_member_may_lack_the_sessions_that_had_expired_by_the_manifests
         return content.build_record_digest(lists)
 
     live, gone = (encode_session(str(expiry), expiry, disconnected_at=NOW - 100) for expiry in (DAY, 60))
-    cutoff = manifests.read_session_cutoff({"content": {"session_cutoff": CUTOFF}})
+    cutoff = build_manifest(
+        content={"group": "g", "unapplied": 0, "records": {}, "session_cutoff": CUTOFF}
+    ).session_cutoff
     backup = build_digest(cutoff, live, gone)
     assert content.count_lost_broker_records(backup, build_digest(cutoff, live), [backup]) == {}
     assert content.count_lost_broker_records(backup, build_digest(cutoff, gone), [backup]) == {"sessions": 1}
 
 
-@pytest.mark.parametrize("summary", [None, {}, {"session_cutoff": "tomorrow"}])
-def test_manifest_without_a_valid_cutoff_counts_every_session(summary):
-    cutoff = manifests.read_session_cutoff({"content": summary})
+@pytest.mark.parametrize("summary", [None, {"group": "g", "unapplied": 0, "records": {}}])
+def test_manifest_without_a_cutoff_counts_every_session(summary):
+    cutoff = build_manifest(content=summary).session_cutoff
     member = FakeMember(ListSession=[encode_session("gone", connected_at=1, disconnected_at=2)])
     assert len(read_records(member, cutoff=cutoff)[records.SESSIONS]) == 1
 

@@ -56,7 +56,11 @@ def test_status_reports_a_single_volume_backup_as_incomplete_if_members_store_mq
     profile, is_complete
 ):
     summary = summarize(
-        [build_stored_backup({"cluster": {**build_stored_backup().manifest["cluster"], "profile": profile}})]
+        [
+            build_stored_backup(
+                {"cluster": {**build_stored_backup().stored.fields["cluster"], "profile": profile}}
+            )
+        ]
     )
     assert (summary["backup_id"], summary["backup_complete"]) == (ID, is_complete)
     assert ("INCOMPLETE" in protection.format_protection_lines(summary, [], NOW)[0]) != is_complete
@@ -65,9 +69,10 @@ def test_status_reports_a_single_volume_backup_as_incomplete_if_members_store_mq
 def test_count_of_raft_entries_since_the_backup_is_unknown_if_the_backup_is_ahead_of_the_cluster():
     group = HEALTH.groups[0].name
     applied = summarize([])["unprotected_entries"][group]
-    for saved, expected in ((applied - 2, 2), (applied, 0), (applied + 1, None), ("7", None)):
+    for saved, expected in ((applied - 2, 2), (applied, 0), (applied + 1, None)):
         entries = summarize([build_stored_backup({"fence": {group: saved}})])["unprotected_entries"]
         assert entries[group] == expected
+    assert summarize([build_stored_backup({"fence": {group: "7"}})])["backup_id"] == ""
 
 
 @pytest.mark.parametrize(
