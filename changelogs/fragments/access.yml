@@ -12,8 +12,6 @@ breaking_changes:
     stays with the Service ``broker`` and keeps its address, so pods that use port 1883 must then connect to the new Service ``broker-internal``.
   - >-
     broker, pc_mqtt_users - removing a user or replacing a password, also the superuser's, restarts the broker if a client may be connected as that user.
-    Grant the Role in ``docs/permissions/port-forward.yml``, without which every such change restarts the broker. ``pc_mqtt_users`` now needs the Role in
-    ``docs/permissions/broker.yml``.
   - >-
     restore - MQTT users that were removed, created or given a new password after the backup stay so. Run ``broker`` once, which records the users in the
     Secret ``NAME-mqtt-ledger``. To get the users exactly as they are in a backup, delete that Secret before the restore.

@@ -13,11 +13,11 @@ breaking_changes:
     method's backups, so delete the earlier snapshots with ``pc_delete_kept`` when you no longer need them.
   - >-
     schedule - scheduling ``backup`` or ``drill`` now needs Kubernetes 1.30, and the permission to get, create, patch and delete
-    ValidatingAdmissionPolicies and their bindings. Apply ``schedule.yml`` again, and run ``schedule`` with your ``pc_schedules``. Existing
+    ValidatingAdmissionPolicies and their bindings. Apply ``admin.yml``, and run ``schedule`` with your ``pc_schedules``. Existing
     Jobs keep their unlimited permissions until then. On Kubernetes 1.29, use AWX or cron.
   - >-
     destroy - also deletes the ClusterRoles and the admission policy of the suspended schedules, if the account has the roles in
-    ``schedule.yml``. Resume the schedules with the ``schedule`` playbook, and not by editing a CronJob.
+    ``admin.yml``. Resume the schedules with the ``schedule`` playbook, and not by editing a CronJob.
 security_fixes:
   - >-
     schedule - the Jobs' ServiceAccounts could patch every PersistentVolume and delete every VolumeSnapshotContent. An admission policy now

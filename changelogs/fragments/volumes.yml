@@ -4,16 +4,13 @@
 breaking_changes:
   - >-
     deploy, broker, scale, replace_member - the members' and the broker's volumes get the reclaim policy ``Retain`` on every StorageClass, so a deleted PVC or
-    namespace deletes no data. Run ``deploy`` once for an existing cluster. On a StorageClass with the policy ``Delete``, bind the new
-    ``docs/permissions/retain-volumes.yml`` first, or ``deploy`` and ``broker`` fail with ``reclaim_delete``. To keep the earlier behavior, set
+    namespace deletes no data. Run ``deploy`` once for an existing cluster. On a StorageClass with the policy ``Delete``, the account must be allowed to
+    patch PersistentVolumes, as with ``docs/permissions/operator.yml``, or ``deploy`` and ``broker`` fail. To keep the earlier behavior, set
     ``pc_storage_reclaim_policy`` (role option ``statefulset_reclaim_policy``) to ``Delete``. ``destroy`` with ``pc_destroy_claims`` deletes the same volumes as
     before.
   - >-
     deploy - on the profile ``v0_4``, the members get the volume guard, so no member starts on an empty volume unless a playbook has asked for that. The next
     ``deploy`` restarts an existing cluster's members one at a time, which ``--check`` shows. A direct call of ``pc_apply`` needs ``stage`` for that.
-  - >-
-    deploy, replace_member - the account needs ``patch`` on pods, to permit a new member's start. Apply ``docs/permissions/deploy.yml`` and
-    ``replace_member.yml`` again.
   - >-
     deploy - on the profile ``v0_4``, a member whose PVC was deleted no longer rejoins by itself, and ``deploy`` fails with ``volume_empty``. Run ``recover``,
     which gives the member its earlier volume, or else the other members' data.

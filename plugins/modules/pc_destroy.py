@@ -15,8 +15,7 @@ description:
     its UID as a precondition, and waits until the pods are gone. The NetworkPolicy is deleted after the pods.
   - The admission policy created by M(robustmq.placement_center.pc_protect) is deleted last, if the account
     may read it.
-  - Fails if another operation is running on the cluster or a restore is unfinished. An account without
-    permission on Leases cannot detect another operation, and gets a warning.
+  - Fails if another operation is running on the cluster or a restore is unfinished.
   - Also deletes pods that were orphaned when the StatefulSet was deleted with C(--cascade=orphan).
   - PVCs and PersistentVolumes are kept. If the StatefulSet's C(persistentVolumeClaimRetentionPolicy) would
     delete the PVCs, the module first sets it to C(Retain). An annotation on each PVC records the image that
@@ -87,8 +86,8 @@ kept_secrets:
   elements: str
   returned: success
 kept_copies:
-  description: Kind and name of each temporary volume copy that could not be deleted, usually because a
-    permission is missing.
+  description: Kind and name of each temporary volume copy that could not be deleted, because it changed
+    meanwhile.
   type: list
   elements: str
   returned: success

@@ -323,7 +323,6 @@ broker:
   description:
     - The settings that a broker needs to connect, in the format that M(robustmq.placement_center.pc_apply)
       returns. Null if the StatefulSet does not exist.
-    - C(client_labels) is null if this account may not read the NetworkPolicy.
   type: dict
   version_added: "0.2.0"
   returned: always

@@ -40,7 +40,7 @@ options:
     description:
       - Whether to resize pods without a restart. This applies only with O(to=all), and only if the update
         changes nothing but CPU and memory.
-      - Kubernetes must support in-place resizing, and the account must have permission for it.
+      - Kubernetes must support in-place resizing.
       - Lowering a memory limit always restarts the pods.
     type: bool
     default: true

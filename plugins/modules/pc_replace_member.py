@@ -83,8 +83,8 @@ options:
         the server's raft snapshots cannot fill an empty volume. The snapshots have this defect with the
         profiles C(v0_4) and C(v0_1). In every other case, V(auto) uses V(join).
       - Even in those two cases, V(auto) uses V(join) if the server cannot start on another member's data
-        (profile C(contract)), or if a copy is not possible. A copy is not possible if a permission is
-        missing or a dry run fails. With the profile C(v0_1), V(auto) also uses V(join) below 2 MB of data,
+        (profile C(contract)), or if a copy is not possible. A copy is not possible if a dry run
+        fails. With the profile C(v0_1), V(auto) also uses V(join) below 2 MB of data,
         unless the member is already stuck in a raft snapshot transfer. If the leaders differ, the join then
         fails with C(join_blocked).
       - With the profile C(v0_4) and a purged raft log, V(auto) never uses V(join), because the member would

@@ -48,15 +48,18 @@ class AddressRepair:
         engine_ports = preserved_settings.list_engine_ports(profile, configs, ())
         member_dns.publish_addresses(self._kube, self._cluster, engine_ports, log, wait_for_caches=False)
 
+    def needs_records(self, saved: Object) -> bool:
+        """Return whether a backup's object is the headless Service of a cluster with member Services."""
+        return (
+            (saved["kind"], saved["metadata"]["name"]) == ("Service", self._cluster.headless_service_name)
+            and member_services.is_supported(self._cluster.profile)
+            and member_services.has_no_selector(saved)
+        )
+
     def adapt_saved_service(self, service: Object, log: Log) -> Object:
         """Return a backup's Service, changed to select the pods if member Services are impossible here."""
         cluster = self._cluster
-        is_headless = service["metadata"]["name"] == cluster.headless_service_name
-        if not (
-            is_headless
-            and member_services.is_supported(cluster.profile)
-            and member_services.has_no_selector(service)
-        ):
+        if not self.needs_records(service):
             return service
         refusals = member_dns.check_can_publish(self._kube, cluster)
         if not refusals:

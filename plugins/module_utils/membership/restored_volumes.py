@@ -15,6 +15,7 @@ from ..context import ModuleContext
 from ..copies.verification import CopyContents, VolumeCopyVerifier
 from ..definition import config
 from ..errors import Refused, TimedOut, end_sentence
+from ..k8s.rbac import table
 from ..k8s.storage.snapshots import VolumeSnapshotClient
 from ..observers import create_operation_observer
 from ..operation.steps import PVC_KIND, StepState
@@ -55,6 +56,7 @@ def _inspect_volume(ctx: ModuleContext, state: StepState, ordinal: int) -> CopyC
     name, labels = f"{state.sts.name}-seed-{ordinal}", {names.SEED_LABEL: state.sts.name}
     # The member's own pod must bind an unbound PVC, or all volumes could end up in one zone.
     if pvc["spec"].get("dataSource") and not pvc["spec"].get("volumeName"):
+        ctx.require_permissions(table.BIND_VOLUMES)  # to delete the copy
         metadata = {"generateName": f"{name}-", "namespace": state.namespace, "labels": labels}
         copy = {"apiVersion": "v1", "kind": PVC_KIND, "metadata": metadata, "spec": pvc["spec"]}
         pvc_name = ctx.kube.create(copy)["metadata"]["name"]

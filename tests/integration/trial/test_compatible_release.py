@@ -80,15 +80,10 @@ def test_status_suggests_and_deploy_enables_the_log_hold_and_broker_storage_on_a
     assert_new_topics_go_to_the_broker(members, broker)
 
 
-def test_upgrade_warns_that_it_cannot_test_an_unknown_image_without_the_image_trial_rbac_role(
-    members, operator
-):
-    account = operator("observe", "upgrade")
+def test_operator_role_is_enough_to_test_an_unknown_image_in_a_restricted_namespace(members, operator):
+    account = operator("operator")
     kubectl("label", "namespace", members.namespace, "pod-security.kubernetes.io/enforce=restricted")
     members.play_successfully("deploy")
     variables = {"pc_image": members.server.next, "pc_kubeconfig": account.kubeconfig, "pc_canary": True}
-    output = " ".join(members.play_successfully("upgrade", "--check", **variables).output.split())
-    assert all(word in output for word in ("image-trial.yml", "the log hold;", "subscriptions", "rollback"))
-    account.replace_roles("observe", "upgrade", "image-trial")
     members.play_successfully("upgrade", **variables)
     assert list_scripts(members, f"{NAME}-3") == MEMBER_SCRIPTS

@@ -120,10 +120,8 @@ def for_drill(params: Options) -> list[Need]:
 
 def for_monitoring(params: Options) -> list[Need]:
     """Return the needs of ``pc_monitoring``."""
-    if params["dest"]:
-        return [table.MONITOR]
-    chooses_labels = params["enabled"] and params["selector_labels"] is None
-    return [table.MONITOR, table.CONFIGURE_PROMETHEUS, *([table.FIND_PROMETHEUS] if chooses_labels else [])]
+    operator_needs = [table.CONFIGURE_PROMETHEUS, *_possibly(table.FIND_PROMETHEUS)]
+    return [table.MONITOR, *([] if params["dest"] else operator_needs)]
 
 
 def for_schedule(params: Options) -> list[Need]:

@@ -198,7 +198,7 @@ FIX_ADDRESSES = _add(
     "give the members fixed addresses",
     _in_namespace("", "endpoints", "get create patch"),
     _in_namespace(DISCOVERY, "endpointslices", "delete"),
-    alternative="With ``pc_member_services=false``, the members have no fixed addresses.",
+    alternative="A cluster that was deployed with ``pc_member_services=false`` needs no Endpoints.",
 )
 FIX_ADDRESSES_ON_OPENSHIFT = _add(
     OPERATOR,
@@ -263,7 +263,7 @@ APPLY_NAMESPACE = _add(
     ADMIN,
     "deploy into a new namespace, and remove it after a failed check",
     _in_cluster("", "namespaces", "create patch delete"),
-    alternative="An existing namespace needs no permission on namespaces but get.",
+    alternative="Or let an administrator create the namespace first.",
 )
 IMPORT_SNAPSHOTS = _add(
     ADMIN,
