@@ -36,6 +36,7 @@ class Lock(t.Protocol):
     """What an operation's code may do with its lock. ``ClusterLock`` implements this."""
 
     operation: str  # the name that the Lease and the receipt show
+    has_inherited_block: bool  # a killed run has blocked evictions, until the cluster is healthy
 
     @property
     def is_held(self) -> bool:
@@ -47,6 +48,9 @@ class Lock(t.Protocol):
 
     def take(self) -> None:
         """Take the Lease, unless the operation already has it."""
+
+    def hand_over(self) -> str:
+        """Keep the Lease for the playbook's next task, and return the holder that the task must name."""
 
     def on_release(self, undo: t.Callable[[], object]) -> None:
         """Call ``undo`` when the operation ends, before the Lease is released."""

@@ -92,7 +92,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.membersh
     hibernate_or_wake,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.runner import WAIT_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.loop import WAIT_SPEC
 
 SPEC: dict[str, t.Any] = {
     "confirm": {"type": "str", "default": ""},

@@ -44,6 +44,11 @@ options:
       - Lowering a memory limit always restarts the pods.
     type: bool
     default: true
+  lease_holder:
+    description: The return value C(lease_holder) of a M(robustmq.placement_center.pc_stage) task that has
+      kept the cluster's Lease. This task takes that Lease over.
+    type: str
+    default: ""
   to:
     description:
       - How far to take the update.
@@ -195,6 +200,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 SPEC: dict[str, t.Any] = {
     "to": {"type": "str", "default": "next"},
     "in_place": {"type": "bool", "default": True},
+    "lease_holder": {"type": "str", "default": ""},
     **ROLLOUT_SPEC,
     **LABELS_SPEC,
 }

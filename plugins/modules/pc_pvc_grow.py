@@ -170,7 +170,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.expand.run import expand_volumes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.runner import WAIT_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.loop import WAIT_SPEC
 
 SPEC: dict[str, t.Any] = {
     "size": {"type": "str"},

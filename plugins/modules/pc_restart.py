@@ -150,8 +150,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate.
     end_write_pause_before,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.restart_run import (
-    restart_members,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.drain import (
+    restart_or_drain,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.run import ROLLOUT_SPEC
 
@@ -167,7 +167,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(end_write_pause_before(restart_members), SPEC)
+    run(end_write_pause_before(restart_or_drain), SPEC)
 
 
 if __name__ == "__main__":

@@ -142,6 +142,13 @@ options:
     description: Seconds to wait for the image pulls of O(bring_image).
     type: int
     default: 300
+  keep_lease:
+    description:
+      - Whether to keep the cluster's Lease for a M(robustmq.placement_center.pc_partition_step) task that
+        follows, so that no other operation can start between the two tasks.
+      - Pass RV(lease_holder) to that task. If no task takes the Lease over, it expires after 60 seconds.
+    type: bool
+    default: false
   backup_max_age:
     description: Maximum age of the newest usable backup, in hours. The task fails if there is no backup this
       recent. V(0) skips the check.
@@ -189,6 +196,10 @@ changes:
   type: list
   elements: str
   returned: success
+lease_holder:
+  description: The holder of the Lease that O(keep_lease) has kept. Empty if the task did not keep a Lease.
+  type: str
+  returned: success
 reason:
   description: Stable reason code that identifies why the task failed.
   type: str
@@ -231,6 +242,7 @@ SPEC: dict[str, t.Any] = {
     "force": {"type": "bool", "default": False},
     "bring_image": {"type": "bool", "default": True},
     "image_timeout": {"type": "int", "default": 300},
+    "keep_lease": {"type": "bool", "default": False},
     **MAX_LAG_SPEC,
     "min_free_percent": {"type": "int", "default": 0},
     "backup_max_age": {"type": "int", "default": 0},

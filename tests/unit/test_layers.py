@@ -88,7 +88,6 @@ IO_FILES = {
     "broker.run",
     "definition.writes",
     "upgrade.drain",
-    "upgrade.restart_steps",
     "broker.runtime.dead_node",
     "broker.deployment",
     "broker.summary",
@@ -227,13 +226,12 @@ IO_FILES = {
     "operation.last_runs",
     "operation.helper_pods",
     "operation.lease",
+    "operation.loop",
     "operation.member_pods",
     "operation.operation",
     "operation.receipts_and_events",
-    "operation.reconcile",
     "operation.restart_costs",
     "operation.lock",
-    "operation.runner",
     "operation.service_removal",
     "operation.stepwise",
     "operation.write_probe",
@@ -286,6 +284,7 @@ IO_FILES = {
     "upgrade.repair_run",
     "upgrade.resize_run",
     "upgrade.restart_run",
+    "upgrade.restart_watch",
     "upgrade.rollback_run",
     "upgrade.run",
     "upgrade.stage",
@@ -451,11 +450,11 @@ def test_only_compat_py_imports_datetime_utc_which_older_pythons_do_not_have() -
     "call, caller",
     [
         ("Lease", "operation.lock"),
-        ("ReconcileLoop", "operation.runner"),
-        ("receipts_and_events.save_receipt", "operation.runner"),
+        ("ReconcileLoop", "operation.loop"),
+        ("receipts_and_events.save_receipt", "operation.loop"),
     ],
 )
-def test_only_lock_py_takes_the_lease_and_only_runner_py_runs_the_loop_and_saves_the_receipt(call, caller):
+def test_only_lock_py_takes_the_lease_and_only_loop_py_runs_the_loop_and_saves_the_receipt(call, caller):
     def has_call(path):
         text = path.read_text()
         nodes = ast.walk(ast.parse(text)) if call.rpartition(".")[2] in text else ()

@@ -12,7 +12,7 @@ from ..cluster.object_defaults import OBJECT_DEFAULTS_SPEC
 from ..context import ModuleContext
 from ..errors import BadInput
 from ..observers import create_operation_observer
-from ..operation.runner import WAIT_SPEC
+from ..operation.loop import WAIT_SPEC
 from ..untrusted import parse_non_negative_int
 from ..volumes.observe import StorageObserver
 from .live_clone import LiveFileCopier

@@ -144,7 +144,9 @@ class TemplateChange:
         )
 
 
-def close_unused_engine_ports(kube: Kube, profile: Profile, namespace: str, name: str) -> bool:
+def close_unused_engine_ports(
+    kube: Kube, profile: Profile, namespace: str, name: str, dry_run: bool = False
+) -> bool:
     """Remove the storage engine ports that no member uses any more from the NetworkPolicy.
 
     Return whether the policy changed.
@@ -163,7 +165,7 @@ def close_unused_engine_ports(kube: Kube, profile: Profile, namespace: str, name
         )
 
     return _update_policy_engine_ports(
-        kube, profile, {"namespace": namespace, "name": name}, find_ports_in_use, False
+        kube, profile, {"namespace": namespace, "name": name}, find_ports_in_use, dry_run
     )
 
 

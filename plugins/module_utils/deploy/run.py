@@ -48,6 +48,7 @@ from ..observers import create_observer
 from ..operation import resize_rules
 from ..operation.lock import ClusterLock, lift_block_of_killed_run
 from ..operation.message_watch import warn_before_stopping
+from ..operation.operation import run_operation
 from ..server.shards import has_message_storage
 from ..trial.records import save_records
 from ..volumes import data_annotations, data_annotations_act, pvc_record, pvc_record_act, reclaim_policy
@@ -139,7 +140,10 @@ def _carry_out(ctx: ModuleContext, deploy_plan: DeployPlan) -> Object:
         bool(revive_actions or deploy_plan.disabled_objects)
         or any(change.action != "unchanged" for change in deploy_plan.changes)
     ):
-        started = _should_continue_bootstrap(ctx, deploy_plan) and bootstrap_run.start_members(ctx)
+        started = (
+            _should_continue_bootstrap(ctx, deploy_plan)
+            and run_operation(bootstrap_run.Bootstrap(ctx))["changed"]
+        )
         if deploy_plan.facts.needs_bootstrap and ctx.params["statefulset"] and not ctx.check_mode:
             bootstrap_run.permit_first_start(ctx)
     result = _finish_deployment_and_build_result(ctx, deploy_plan, revive_actions)

@@ -5,131 +5,47 @@
 from __future__ import annotations
 
 import contextlib
-import time
-import typing as t
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
 
 from ..aliases import Log, Object
-from ..cluster import evaluation, names
-from ..cluster.observe import Observer
-from ..cluster.raft import HealthLimits
-from ..errors import Conflict, PcError, Refused, retry_on_conflict
+from ..cluster import names
+from ..context import ModuleContext
+from ..errors import Conflict, Refused, report_changed_on_error, retry_on_conflict
 from ..k8s.client import Kube, require_statefulset
-from ..operation.reconcile import Iteration, Operation
-from ..volumes.observe import StorageObserver
 from ..wait import Waiter, describe_wait
 from . import plan
 from .decide import (
     Action,
-    Done,
-    ExpandHistory,
-    ExpandOptions,
     ExpandState,
     RequestResize,
-    decide,
     find_data_pvc_template,
-    update_expansion_history,
 )
-from .plan import build_progress_lines
-
-POLL_INTERVAL_SECONDS = 1.0
-
-
-@dataclass
-class VolumeExpansion(Operation[ExpandState]):
-    """The operation that expands a cluster's PVCs, as run by the reconcile loop."""
-
-    kube: Kube
-    storage_observer: StorageObserver
-    observer: Observer
-    health_limits: HealthLimits
-    options: ExpandOptions
-    log: Log
-    waiter: Waiter
-    is_resumed: bool = False  # an earlier run has already changed something
-    logged_phase_by_pvc: dict[str, str] = field(default_factory=dict)  # the phase that was last logged
-    resize_requested_at: dict[str, float] = field(default_factory=dict)  # PVC name -> Unix time
-    resize_seconds_by_pvc: dict[str, float] = field(default_factory=dict)  # from request to completion
-    final_action_types = (Done,)
-    poll_interval_seconds = POLL_INTERVAL_SECONDS
-
-    def observe(self, previous: Iteration[ExpandState] | None) -> ExpandState:
-        """Observe the PVCs and members, continuing the history of the previous iteration."""
-        if previous is None:
-            return self.observe_once(ExpandHistory(has_written=self.is_resumed), self.is_resumed)
-        return self.observe_once(previous.state.history, previous.did_write)
-
-    def observe_once(self, history: ExpandHistory, did_write: bool) -> ExpandState:
-        """Observe the PVCs and members, and return a state that includes the updated history."""
-        storage = self.storage_observer.observe()
-        observation = self.observer.observe()
-        health = evaluation.evaluate_health(observation, self.health_limits)
-        state = ExpandState(storage, observation, health, history)
-        return replace(state, history=update_expansion_history(history, state, self.options, did_write))
-
-    def decide(self, state: ExpandState) -> Action:
-        """Return the next action."""
-        return decide(state, self.options)
-
-    def format_progress_lines(self, state: ExpandState, action: Action) -> t.Iterable[str]:
-        """Return a line for each PVC whose phase has changed, and record how long finished resizes took."""
-        self.logged_phase_by_pvc, lines = build_progress_lines(
-            self.logged_phase_by_pvc, state, self.options, action, self.resize_requested_at
-        )
-        for name, phase in self.logged_phase_by_pvc.items():
-            if phase != "grown" or name not in self.resize_requested_at:
-                continue
-            resize_seconds = round(state.storage.observed_at - self.resize_requested_at[name], 1)
-            self.resize_seconds_by_pvc.setdefault(name, resize_seconds)
-        return lines
-
-    def wait_for_next_iteration(self, iteration: Iteration[ExpandState]) -> Iteration[ExpandState]:
-        """Sleep for one poll interval unless the iteration wrote something. A PVC's status changes slowly."""
-        if not iteration.did_write:
-            time.sleep(POLL_INTERVAL_SECONDS)
-        return iteration
-
-    def act(self, action: Action, state: ExpandState) -> bool:
-        """Resize one PVC or recreate the StatefulSet.
-
-        The write fails with a conflict if the object has changed since it was observed.
-        """
-        if isinstance(action, RequestResize):
-            patch = {
-                "metadata": {"resourceVersion": action.pvc.resource_version},
-                "spec": {"resources": {"requests": {"storage": self.options.size}}},
-            }
-            self.kube.merge_patch("PersistentVolumeClaim", self.observer.namespace, action.pvc.name, patch)
-            self.resize_requested_at[action.pvc.name] = state.storage.observed_at
-        else:
-            self._recreate_statefulset_if_unchanged(state)
-        return True
-
-    def _recreate_statefulset_if_unchanged(self, state: ExpandState) -> None:
-        pvc_template = find_data_pvc_template(state.storage)
-        statefulset = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
-        if (
-            state.observation.sts is None
-            or statefulset["metadata"]["resourceVersion"] != state.observation.sts.resource_version
-        ):
-            raise Conflict(f"StatefulSet {self.observer.name} has changed since it was last read.")
-        try:
-            recreate_statefulset(
-                self.kube,
-                statefulset,
-                pvc_template.name if pvc_template else "",
-                self.options.size,
-                self.log,
-                self.waiter,
-            )
-        except PcError as exc:
-            exc.partial_result.setdefault("changed", True)
-            raise
-
 
 # The garbage collector must first remove the owner references from the pods, PVCs and ControllerRevisions.
 DELETION_TIMEOUT_SECONDS = 120.0
 DELETION_POLL_SECONDS = 0.2
+
+
+def apply_action(ctx: ModuleContext, action: Action, state: ExpandState, size: str) -> None:
+    """Resize one PVC or recreate the StatefulSet.
+
+    :raises Conflict: the object has changed since it was observed.
+    """
+    if isinstance(action, RequestResize):
+        patch = {
+            "metadata": {"resourceVersion": action.pvc.resource_version},
+            "spec": {"resources": {"requests": {"storage": size}}},
+        }
+        ctx.kube.merge_patch("PersistentVolumeClaim", ctx.namespace, action.pvc.name, patch)
+        return
+
+    pvc_template, sts = find_data_pvc_template(state.storage), state.observation.sts
+    statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
+    if sts is None or statefulset["metadata"]["resourceVersion"] != sts.resource_version:
+        raise Conflict(f"StatefulSet {ctx.name} has changed since it was last read.")
+    with report_changed_on_error(changed=True):
+        template_name = pvc_template.name if pvc_template else ""
+        recreate_statefulset(ctx.kube, statefulset, template_name, size, ctx.log, ctx.waiter)
 
 
 def dry_run_statefulset_recreation(kube: Kube, statefulset: Object, template_name: str, size: str) -> None:

@@ -13,7 +13,7 @@ from ..broker.storage.volume import check_not_lost
 from ..cluster.managed_broker import find_managed_broker
 from ..context import ModuleContext
 from ..errors import Refused, raise_first, report_changed_on_error
-from ..operation.lock import ClusterLock, raise_if_restore_unfinished
+from ..operation.operation import Operation, Plan, run_operation
 
 
 def plan_broker_growth(ctx: ModuleContext) -> GrowthPlan | None:
@@ -39,7 +39,7 @@ def grow_broker_volume(ctx: ModuleContext, growth: GrowthPlan | None, result: Ob
     if growth is None:
         return {**result, "broker_plan": []}
     with report_changed_on_error(result["changed"]):
-        lines = _carry_out(ctx, growth)
+        lines = run_operation(BrokerVolumeGrowth(ctx))["plan"]
 
     outcome = f"{'Planned' if ctx.check_mode else 'Done'} for the broker: {'; '.join(lines)}."
     sentences = (
@@ -50,20 +50,38 @@ def grow_broker_volume(ctx: ModuleContext, growth: GrowthPlan | None, result: Ob
     return {**result, "changed": changed, "broker_plan": lines, "summary": " ".join(sentences).strip()}
 
 
-def _carry_out(ctx: ModuleContext, growth: GrowthPlan) -> list[str]:
-    restarts = growth.needs_restart and ctx.params["restart"]
-    lines = [*growth.lines, *([lifecycle.describe_restart(growth.name)] if restarts else [])]
-    with ClusterLock(ctx, "expand"):
-        if lines:
-            raise_if_restore_unfinished(ctx)
-        if restarts:
-            broker = require_broker(ctx, growth.name)
+class BrokerVolumeGrowth(Operation):
+    """Expands the broker's PVC, and restarts the broker if its file system grows only then."""
+
+    name = "expand"
+
+    def plan(self) -> Plan:
+        """Return the steps. The members' expansion may have taken long, so the broker is read again."""
+        growth = plan_broker_growth(self.ctx)
+        self.result["plan"] = []
+        if growth is None:
+            return Plan(False, {})
+        self._growth, self._restarts = growth, growth.needs_restart and self.ctx.params["restart"]
+        self.result["plan"] = [
+            *growth.lines,
+            *([lifecycle.describe_restart(growth.name)] if self._restarts else []),
+        ]
+        return Plan(bool(self.result["plan"]), {})
+
+    def check(self) -> None:
+        """Check that the broker could start again, and log the plan."""
+        ctx = self.ctx
+        if self._restarts:
+            broker = require_broker(ctx, self._growth.name)
             lifecycle.check_new_pod(ctx, broker, broker).describe()
-        if ctx.announce_plan(lines):
-            with report_changed_on_error(changed=True):
-                if restarts:
-                    growth.grow_before_start(ctx)
-                    members = read_members(ctx, must_be_healthy=False)
-                    lifecycle.restart(ctx, members, require_broker(ctx, growth.name))
-                lines += growth.finish(ctx, ctx.params["restart"])
-    return lines
+        ctx.progress.log_changes([f"plan: {line}" for line in self.result["plan"]])
+
+    def act(self) -> Object:
+        """Expand the PVC."""
+        ctx, growth = self.ctx, self._growth
+        self.changed = True
+        if self._restarts:
+            growth.grow_before_start(ctx)
+            members = read_members(ctx, must_be_healthy=False)
+            lifecycle.restart(ctx, members, require_broker(ctx, growth.name))
+        return {"plan": [*self.result["plan"], *growth.finish(ctx, ctx.params["restart"])]}

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 import typing as t
 from dataclasses import replace
-from functools import cached_property
 
 from ..aliases import Object
+from ..cluster.evaluation import evaluate_health
 from ..cluster.model import Reason, VolumeUsage
 from ..cluster.observe import COMPARE_IF_LOG_PURGED
 from ..context import ModuleContext
@@ -24,24 +24,27 @@ from ..errors import (
 from ..k8s import option_validation
 from ..k8s.quantities import parse_quantity
 from ..observers import build_health_limits, create_observer
-from ..operation.lock import ClusterLock
-from ..operation.reconcile import LoopResult
-from ..operation.runner import Ending, Plan, Procedure, run_procedure
+from ..operation.loop import Ending, Iteration, LoopOperation, LoopResult
+from ..operation.operation import Operation, Plan, run_operation
 from ..timing import read_timing_options
-from ..upgrade.run import restart_one_member
+from ..upgrade.restart_run import RestartForRepair
 from ..volumes import pvc_record, pvc_record_act
 from ..volumes.observe import StorageObserver
 from ..wait import describe_wait, poll_until_timeout
 from . import act, plan
-from .act import VolumeExpansion
 from .broker_volume import grow_broker_volume, plan_broker_growth
 from .decide import (
+    Action,
+    Done,
     ExpandHistory,
     ExpandOptions,
     ExpandState,
+    RequestResize,
+    decide,
     find_data_pvc_template,
     has_pvc_for_every_member,
     list_pvcs_in_resize_order,
+    update_expansion_history,
 )
 
 POD_ADOPTION_TIMEOUT_SECONDS = 60.0  # a recreated StatefulSet normally adopts its pods within seconds
@@ -81,7 +84,9 @@ def _expand_member_volumes(ctx: ModuleContext, size: str, subject: str) -> Objec
     while True:
         with report_changed_on_error(changed=bool(options.restarted_ordinals)):
             try:
-                result = run_procedure(_ExpandProcedure(ctx, options, subject))
+                is_repaired = run_operation(FinishRecreation(ctx))["changed"]
+                with report_changed_on_error(changed=is_repaired and not ctx.check_mode):
+                    result = run_operation(VolumeExpansion(ctx, options, subject, is_repaired))
                 return {**result, "changed": result["changed"] or bool(options.restarted_ordinals)}
             except Refused as error:
                 if error.reason != "resize_offline" or not params["restart"]:
@@ -89,48 +94,62 @@ def _expand_member_volumes(ctx: ModuleContext, size: str, subject: str) -> Objec
                 ordinal = error.partial_result["reasons"][0]["member"]
 
         with report_changed_on_error(changed=True):
-            restart_one_member(ctx, ordinal)
+            run_operation(RestartForRepair(ctx, ordinal))
         options = replace(options, restarted_ordinals=options.restarted_ordinals | {ordinal})
 
 
-class _ExpandProcedure(Procedure[ExpandState]):
-    """The steps of one volume expansion run: planning, precondition checks and reporting the result."""
+class FinishRecreation(Operation):
+    """Recreates a StatefulSet that a killed expansion has left deleted."""
 
+    name = "expand"
+
+    def plan(self) -> Plan:
+        """Return whether a killed run has left its saved definition of the StatefulSet."""
+        ctx = self.ctx
+        return Plan(act.find_recreation_configmap(ctx.kube, ctx.namespace, ctx.name) is not None, {})
+
+    def act(self) -> Object:
+        """Finish the recreation. That counts as a change only if the StatefulSet was missing."""
+        ctx = self.ctx
+        was_missing = act.finish_statefulset_recreation(
+            ctx.kube, ctx.namespace, ctx.name, ctx.log, ctx.waiter
+        )
+        return {"changed": was_missing}
+
+
+class VolumeExpansion(LoopOperation[ExpandState]):
+    """Expands the members' PVCs, and recreates the StatefulSet with the new size."""
+
+    name = "expand"
     title = "the volume expansion"
+    options: ExpandOptions
+    final_action_types = (Done,)
     receipt_keys = ("plan", "claims", "template")
     final_keys = ("claims",)
 
-    def __init__(self, ctx: ModuleContext, options: ExpandOptions, subject: str) -> None:
-        super().__init__(ClusterLock(ctx, "expand"))
-        self._ctx = ctx
-        self._options = options
+    def __init__(self, ctx: ModuleContext, options: ExpandOptions, subject: str, is_repaired: bool) -> None:
+        """:param is_repaired: this run has recreated the StatefulSet for a killed run, or would do so."""
+        super().__init__(ctx)
+        self.options = options
+        self.changed = is_repaired and not ctx.check_mode
         self._subject = subject
+        self._is_repaired = is_repaired
+        self._storage_observer = StorageObserver(ctx.kube, ctx.namespace, ctx.name)
+        self._observer = create_observer(ctx)
         self._refusals: list[Refused] = []
         self._template_name = ""
         self._needs_expansion = False
-
-    @cached_property
-    def _expansion(self) -> VolumeExpansion:
-        """The VolumeExpansion operation, which is created on first use.
-
-        It reads the server profile from the StatefulSet, so a deleted StatefulSet must be recreated first.
-        """
-        ctx = self._ctx
-        storage = StorageObserver(ctx.kube, ctx.namespace, ctx.name)
-        observer, limits = create_observer(ctx), build_health_limits(ctx)
-        return VolumeExpansion(ctx.kube, storage, observer, limits, self._options, ctx.log, ctx.waiter)
+        self._logged_phase_by_pvc: dict[str, str] = {}
+        self._resize_requested_at: dict[str, float] = {}  # PVC name -> Unix time
+        self._resize_seconds_by_pvc: dict[str, float] = {}  # from request to completion
 
     def plan(self) -> Plan:
-        """Return the plan, based on comparing the PVCs with the requested size.
-
-        If a killed run left the StatefulSet deleted, recreate the StatefulSet first.
-        """
-        options = self._options
-        repaired = self._finish_interrupted_recreation()
+        """Return the plan, based on comparing the PVCs with the requested size."""
+        ctx, options, repaired = self.ctx, self.options, self._is_repaired
         for _attempt in poll_until_timeout(POD_ADOPTION_TIMEOUT_SECONDS if self.changed else 0.0, 1.0):
             describe_wait("The recreated StatefulSet has not adopted its pods yet.")
-            state = self._expansion.observe_once(ExpandHistory(), False)
-            quotas = self.ctx.kube.list_objects("ResourceQuota", self._ctx.namespace).items
+            state = self._observe_once(ExpandHistory(), False)
+            quotas = ctx.kube.list_objects("ResourceQuota", ctx.namespace).items
             self._refusals = plan.check_preconditions(state, options, quotas)
             if not self._refusals:
                 break
@@ -150,45 +169,59 @@ class _ExpandProcedure(Procedure[ExpandState]):
         summary = f"{self._subject} {verb} a size of {options.size}."
         return Plan(self._needs_expansion or repaired, {"summary": summary})
 
-    def _finish_interrupted_recreation(self) -> bool:
-        """Recreate the StatefulSet if a killed run left it deleted, and return whether that was necessary.
-
-        In check mode, change nothing and return True if a killed run left its saved StatefulSet definition.
-        """
-        ctx = self._ctx
-        if act.find_recreation_configmap(ctx.kube, ctx.namespace, ctx.name) is None:
-            return False
-        if ctx.check_mode:
-            return True
-        ctx.take_lease()
-        self.changed = act.finish_statefulset_recreation(
-            ctx.kube, ctx.namespace, ctx.name, ctx.log, ctx.waiter
-        )
-        return self.changed
-
     def check(self) -> None:
         """Check the preconditions, and dry-run the recreation of the StatefulSet."""
         if self._needs_expansion:
             raise_first(self._refusals)
-            raise_first(_check_statefulset_can_be_recreated(self._ctx, self._template_name, self._options))
+            raise_first(_check_statefulset_can_be_recreated(self.ctx, self._template_name, self.options))
 
-    def start(self) -> VolumeExpansion:
-        """Return the expansion operation for the loop to run."""
-        self._expansion.is_resumed = self.changed
-        return self._expansion
+    def observe(self, previous: Iteration[ExpandState] | None) -> ExpandState:
+        """Observe the PVCs and members, continuing the history of the previous iteration."""
+        if previous is None:
+            return self._observe_once(ExpandHistory(has_written=self._is_repaired), self._is_repaired)
+        return self._observe_once(previous.state.history, previous.did_write)
 
-    def update_result(self, loop_result: LoopResult[ExpandState]) -> None:
+    def _observe_once(self, history: ExpandHistory, did_write: bool) -> ExpandState:
+        storage, observation = self._storage_observer.observe(), self._observer.observe()
+        health = evaluate_health(observation, build_health_limits(self.ctx))
+        state = ExpandState(storage, observation, health, history)
+        return replace(state, history=update_expansion_history(history, state, self.options, did_write))
+
+    def decide(self, state: ExpandState) -> Action:
+        """Return the next action."""
+        return decide(state, self.options)
+
+    def report_progress(self, state: ExpandState, action: Action) -> None:
+        """Log each PVC whose phase has changed, and record how long finished resizes took."""
+        self._logged_phase_by_pvc, lines = plan.build_progress_lines(
+            self._logged_phase_by_pvc, state, self.options, action, self._resize_requested_at
+        )
+        for line in lines:
+            self.ctx.log(line)
+        for name, phase in self._logged_phase_by_pvc.items():
+            if phase == "grown" and name in self._resize_requested_at:
+                resize_seconds = round(state.storage.observed_at - self._resize_requested_at[name], 1)
+                self._resize_seconds_by_pvc.setdefault(name, resize_seconds)
+
+    def apply(self, action: Action, state: ExpandState) -> bool:
+        """Resize one PVC or recreate the StatefulSet."""
+        act.apply_action(self.ctx, action, state, self.options.size)
+        if isinstance(action, RequestResize):
+            self._resize_requested_at[action.pvc.name] = state.storage.observed_at
+        return True
+
+    def update_result(self, outcome: LoopResult[ExpandState]) -> None:
         """Report each PVC's final size and how long it took to grow."""
-        self.result["claims"] = _build_pvc_rows(loop_result.state, self._expansion.resize_seconds_by_pvc)
+        self.result["claims"] = _build_pvc_rows(outcome.state, self._resize_seconds_by_pvc)
 
-    def describe_end(self, loop_result: LoopResult[ExpandState]) -> Ending:
+    def describe_end(self, outcome: LoopResult[ExpandState]) -> Ending:
         """Return a successful Ending that states the new size."""
-        return Ending("done", f"{self._subject} has a size of {self._options.size}.")
+        return Ending("done", f"{self._subject} has a size of {self.options.size}.")
 
-    def follow_up(self, loop_result: LoopResult[ExpandState]) -> None:
+    def follow_up(self, outcome: LoopResult[ExpandState]) -> None:
         """Record on the StatefulSet which PVC each member uses. If that fails, only add a warning."""
-        if loop_result.write_count:
-            observer = create_observer(self._ctx, content=COMPARE_IF_LOG_PURGED)
+        if outcome.write_count:
+            observer = create_observer(self.ctx, content=COMPARE_IF_LOG_PURGED)
             recorded = call_or_return_failure(
                 Reason, pvc_record_act.record_pvcs_on_statefulset, observer, False
             )

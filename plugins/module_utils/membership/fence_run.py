@@ -16,6 +16,7 @@ from ..copies.jobs import DataMoverConfig
 from ..copies.mover_options import build_rclone_config
 from ..copies.seed_options import parse_discard_messages_option
 from ..definition.new_pod_check import check_member_restart
+from ..operation.operation import Plan, run_operation
 from ..operation.steps import Action, StepState
 from ..operation.stepwise import StepwiseOperation
 from ..replace.act import find_message_loss
@@ -33,48 +34,38 @@ FENCE_RISK_MESSAGE = (
 class FenceOperation(StepwiseOperation):
     """The operation that stops one member for inspection (fences it), or lets that member start again."""
 
-    operation_name = "fence"
     ignored_reason_codes = ("member_fenced",)
     mover: DataMoverConfig
+    needs_new_volume = False  # the member has missed too much to catch up from the raft log
 
     def __init__(self, ctx: ModuleContext) -> None:
         self.ordinal: int = ctx.params["ordinal"]
         self.should_fence: bool = ctx.params["fenced"]
-        self.operation_name = "fence" if self.should_fence else "unfence"
+        self.name = "fence" if self.should_fence else "unfence"
         self.discard_messages_ordinals = parse_discard_messages_option(ctx)
         self.message_loss = MessageLoss()
         super().__init__(ctx)
 
-    def execute(self) -> Object:
-        """Run the operation and return the result of ``pc_fence``.
-
-        If a stopped member has missed too much to catch up from the raft log, it starts again on a new
-        volume.
-        """
-        ctx, ordinal = self.ctx, self.ordinal
-        state = self.observe_initial_state()
+    def plan(self) -> Plan:
+        """Return the plan, which is empty if the member can only start again on a new volume."""
+        state = self.initial_state = self.observe_initial_state()
         if self.should_fence:
-            if fence.read_fenced_member_annotation(state) is None and (
-                member := find_member(state.observation, ordinal)
-            ):
+            member = find_member(state.observation, self.ordinal)
+            if member and fence.read_fenced_member_annotation(state) is None:
                 self.message_loss = find_message_loss(self.observer, state.observation, member)
-            self.mover = build_rclone_config(ctx, {}, state.statefulset["spec"]["template"]["spec"])
-            return self.run(state, fence.format_inspection_hint(state, ordinal))
+            self.mover = build_rclone_config(self.ctx, {}, state.statefulset["spec"]["template"]["spec"])
+        else:
+            replacement = names.read_unfinished_replacement(state.sts.annotations)
+            self.needs_new_volume = fence.needs_cloned_volume(state, self.ordinal) or bool(
+                replacement and replacement.ordinal == self.ordinal
+            )
+        return Plan(False, {}) if self.needs_new_volume else self.plan_steps(state)
 
-        replacement = names.read_unfinished_replacement(state.sts.annotations)
-        if not fence.needs_cloned_volume(state, ordinal) and not (
-            replacement and replacement.ordinal == ordinal
-        ):
-            return self.run(state, f"{state.get_pod_name(ordinal)} is not fenced.")
-
-        plan_line = (
-            f"{state.get_pod_name(ordinal)}  has missed more entries than the raft log keeps, so it restarts"
-            " on a copy of a healthy member's volume; its old volume is retained"
-        )
-        self.progress.log(f"plan: {plan_line}")
-        result = replace_member(ctx, build_replace_options(ctx, ordinal, discard_volume=True), FILL_SEED)
-        message_loss_lines = [step["why"] for step in result["plan"] if step["step"] == "discard_messages"]
-        return {**result, "plan": [plan_line, *message_loss_lines]}
+    def describe_idle(self, state: StepState) -> str:
+        """Return the summary for a member that is already in the requested state."""
+        if self.should_fence:
+            return fence.format_inspection_hint(state, self.ordinal)
+        return f"{state.get_pod_name(self.ordinal)} is not fenced."
 
     def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
         """Yield the reasons why the member cannot be stopped or started again.
@@ -110,4 +101,17 @@ class FenceOperation(StepwiseOperation):
 
 def fence_or_unfence_member(ctx: ModuleContext) -> Object:
     """Stop a member for inspection or let it start again, and return the result of ``pc_fence``."""
-    return FenceOperation(ctx).execute()
+    operation = FenceOperation(ctx)
+    result = run_operation(operation)
+    if not operation.needs_new_volume:
+        return result
+
+    plan_line = (
+        f"{ctx.name}-{operation.ordinal}  has missed more entries than the raft log keeps, so it restarts"
+        " on a copy of a healthy member's volume; its old volume is retained"
+    )
+    ctx.log(f"plan: {plan_line}")
+    options = build_replace_options(ctx, operation.ordinal, discard_volume=True)
+    result = replace_member(ctx, options, FILL_SEED)
+    message_loss_lines = [step["why"] for step in result["plan"] if step["step"] == "discard_messages"]
+    return {**result, "plan": [plan_line, *message_loss_lines]}

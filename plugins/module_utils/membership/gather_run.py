@@ -15,6 +15,7 @@ from ..copies.seed_options import parse_discard_messages_option
 from ..definition.new_pod_check import check_member_restart
 from ..errors import Refused, report_changed_on_error
 from ..k8s.client import require_statefulset
+from ..operation.operation import run_operation
 from ..operation.pod_specs import list_pods_left_unscheduled
 from ..operation.restart_costs import read_restart_costs
 from ..operation.steps import Action, Create, StepState
@@ -39,36 +40,47 @@ class GatherLeadersOperation(StepwiseOperation):
     It ends early, with ``pending_reseed`` set, if the next leader to stop needs a new volume.
     """
 
-    operation_name = "gather"
+    name = "gather"
     # An unfinished scaling or replacement may itself be waiting for this operation.
     ignored_reason_codes = ("scale_unfinished", "replacement_unfinished", "membership_differs")
     gather_options: GatherLeadersOptions
     pending_reseed: RequestVolumeClone | None = None
     message_loss = MessageLoss()
 
-    def execute(self, non_leader_ordinals: t.Iterable[int], completed_rounds: int) -> Object:
-        """Run the operation and return the module's result.
+    def __init__(
+        self, ctx: ModuleContext, non_leader_ordinals: t.Iterable[int], completed_rounds: int
+    ) -> None:
+        """Prepare the operation.
 
         :param non_leader_ordinals: the members that must not end up as the leader.
         :param completed_rounds: the number of election rounds that this run has already completed.
         """
+        self._allow_write_outage = is_operation_confirmed(ctx)
+        super().__init__(ctx)
+        self._non_leader_ordinals = frozenset(non_leader_ordinals)
+        self._completed_rounds = completed_rounds
+
+    def assess(self, state: StepState) -> None:
+        """Read what a restart costs, and find the messages that a leader's new volume would lose."""
         ctx = self.ctx
-        allow_write_outage = is_operation_confirmed(ctx)
-        state = self.observe_initial_state()
         costs = read_restart_costs(
             ctx.kube, ctx.namespace, state.observation, ctx.profile, state.sts.config_map
         )
         self.gather_options = GatherLeadersOptions(
             costs,
-            frozenset(non_leader_ordinals),
+            self._non_leader_ordinals,
             gather.find_unhealthy_ordinals(state),
-            allow_write_outage,
-            completed_rounds,
+            self._allow_write_outage,
+            self._completed_rounds,
         )
-        if member := gather.find_leader_needing_cloned_volume(state, self.gather_options):
-            self.message_loss = find_message_loss(self.observer, state.observation, member)
-        when = "now" if completed_rounds else "already"
-        return self.run(state, f"One member {when} leads every raft group.")
+        member = gather.find_leader_needing_cloned_volume(state, self.gather_options)
+        self.message_loss = (
+            find_message_loss(self.observer, state.observation, member) if member else MessageLoss()
+        )
+
+    def describe_idle(self, state: StepState) -> str:
+        """Return the summary for a cluster that has one leader."""
+        return f"One member {'now' if self._completed_rounds else 'already'} leads every raft group."
 
     def check_preconditions(self, state: StepState) -> t.Iterator[Reason]:
         """Yield the reasons why no leader can be stopped, including its new pod and message loss."""
@@ -133,8 +145,8 @@ def move_leaders_to_one_member(ctx: ModuleContext, non_leader_ordinals: t.Sequen
                 )
                 concerns += replace_result["concerns"]
                 rounds += 1
-            operation = GatherLeadersOperation(ctx)
-            result = operation.execute(non_leader_ordinals, rounds)
+            operation = GatherLeadersOperation(ctx, non_leader_ordinals, rounds)
+            result = run_operation(operation)
 
         rounds += sum(isinstance(write, Create) for write in operation.completed_writes)
         plan = plan or result["plan"]
@@ -145,7 +157,7 @@ def move_leaders_to_one_member(ctx: ModuleContext, non_leader_ordinals: t.Sequen
 
 
 def run_after_moving_leaders_if_needed(
-    ctx: ModuleContext, leaving_ordinals: t.Sequence[int], run_operation: t.Callable[[], Object]
+    ctx: ModuleContext, leaving_ordinals: t.Sequence[int], work: t.Callable[[], Object]
 ) -> Object:
     """Run an operation and return its result. If necessary, first move all raft leaders to one member.
 
@@ -155,11 +167,11 @@ def run_after_moving_leaders_if_needed(
     :param leaving_ordinals: the members that the operation removes, which must not end up as the leader.
     """
     if not ctx.params["gather"]:
-        return run_operation()
+        return work()
 
     if not ctx.kube.exists("Pod", gather.format_leader_blocking_pod_name(ctx.name), ctx.namespace):
         try:
-            return run_operation()
+            return work()
         except Refused as error:
             reason_codes = {
                 error.reason,
@@ -175,6 +187,6 @@ def run_after_moving_leaders_if_needed(
     if ctx.check_mode:
         return gather_result
     with report_changed_on_error(changed=gather_result["changed"]):
-        result = run_operation()
+        result = work()
     concerns = [*gather_result["concerns"], *result.get("concerns", ())]
     return {**result, "concerns": concerns, "changed": gather_result["changed"] or result["changed"]}

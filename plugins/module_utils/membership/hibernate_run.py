@@ -14,6 +14,8 @@ from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..definition.address_repair import AddressRepair
 from ..k8s.lookups import list_api_server_cidrs_if_allowed
+from ..operation.loop import LoopResult
+from ..operation.operation import run_operation
 from ..operation.steps import Action, StepState
 from ..operation.stepwise import StepwiseOperation, is_operation_confirmed
 from ..volumes.data_annotations_act import try_finish_new_pvcs
@@ -24,16 +26,16 @@ from .restored_volumes import check_restored_volumes
 class HibernateOperation(StepwiseOperation):
     """The operation that stops all members and keeps their volumes."""
 
-    operation_name = "hibernate"
+    name = "hibernate"
     ignored_reason_codes = ("asleep",)
 
-    def execute(self) -> Object:
-        """Hibernate the cluster and return the result of ``pc_hibernate``."""
-        state = self.observe_initial_state()
-        return {
-            **self.run(state, f"{self.ctx.name} is hibernating."),
-            "served": hibernate.find_active_hibernation(state) is None,
-        }
+    def assess(self, state: StepState) -> None:
+        """Report whether the cluster was serving."""
+        self.result["served"] = hibernate.find_active_hibernation(state) is None
+
+    def describe_idle(self, state: StepState) -> str:
+        """Return the summary for a cluster that is already hibernating."""
+        return f"{self.ctx.name} is hibernating."
 
     def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
         """Return the reasons why the cluster cannot hibernate."""
@@ -60,7 +62,7 @@ class HibernateOperation(StepwiseOperation):
 class WakeOperation(StepwiseOperation):
     """The operation that starts the members of a hibernating cluster."""
 
-    operation_name = "wake"
+    name = "wake"
     ignored_reason_codes: tuple[str, ...] = ("asleep",)
 
     def __init__(self, ctx: ModuleContext) -> None:
@@ -68,16 +70,20 @@ class WakeOperation(StepwiseOperation):
         self._api_server_addresses = list_api_server_cidrs_if_allowed(ctx.kube) or ()
         self._is_confirmed = False
 
-    def execute(self) -> Object:
-        """Wake the cluster and return the result of ``pc_hibernate``."""
-        state = self.observe_initial_state()
+    def assess(self, state: StepState) -> None:
+        """Read the user's confirmation if another tool has restored the members' volumes."""
         if hibernate.list_members_on_restored_volumes(state):
             self._is_confirmed = is_operation_confirmed(self.ctx)
             self.ignored_reason_codes += ("claim_unknown",)
-        result = self.run(state, f"{self.ctx.name} is awake.")
-        if self._is_confirmed and not self.ctx.check_mode:
-            result["concerns"] += [each.message for each in try_finish_new_pvcs(self.observer)]
-        return lifecycle.finish_restart(self.ctx, result)
+
+    def describe_idle(self, state: StepState) -> str:
+        """Return the summary for a cluster that is not hibernating."""
+        return f"{self.ctx.name} is awake."
+
+    def follow_up(self, outcome: LoopResult[StepState]) -> None:
+        """Annotate the restored PVCs that the user has accepted."""
+        if self._is_confirmed:
+            self.add_concerns(try_finish_new_pvcs(self.observer))
 
     def prepare_writes(self, state: StepState) -> None:
         """Check the volumes and repair the DNS names, in case another tool has restored the namespace."""
@@ -107,6 +113,6 @@ class WakeOperation(StepwiseOperation):
 
 def hibernate_or_wake(ctx: ModuleContext) -> Object:
     """Stop or start all members, and return the result of ``pc_hibernate``."""
-    return (
-        HibernateOperation(ctx).execute() if ctx.params["state"] == "asleep" else WakeOperation(ctx).execute()
-    )
+    if ctx.params["state"] == "asleep":
+        return run_operation(HibernateOperation(ctx))
+    return lifecycle.finish_restart(ctx, run_operation(WakeOperation(ctx)))

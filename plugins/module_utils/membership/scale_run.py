@@ -33,8 +33,9 @@ from ..k8s.storage.volume_commands import format_delete_pv_command
 from ..k8s.storage.volumes import try_list_volumes
 from ..operation.empty_start import PermitAction
 from ..operation.lease import check_for_unfinished_restore
+from ..operation.loop import Iteration, LoopResult
 from ..operation.member_pods import change_permit
-from ..operation.reconcile import Iteration
+from ..operation.operation import run_operation
 from ..operation.restart_costs import read_replay_ms
 from ..operation.steps import PV_KIND, Action, Patch, StepState, WriteAction
 from ..operation.stepwise import StepwiseOperation
@@ -65,35 +66,42 @@ REUSED_MEMBER_ID_MESSAGE = (
 class ScaleOperation(StepwiseOperation):
     """The operation that scales a cluster to a given number of members."""
 
-    operation_name = "scale"
+    name = "scale"
     ignored_reason_codes: tuple[str, ...] = ("scale_unfinished",)
 
     def __init__(self, ctx: ModuleContext, replicas: int) -> None:
         super().__init__(ctx)
+        self.result["kept"] = []
         self.scale_options = ScaleOptions(replicas)
         self.shard_state = ShardState(discard_messages_ordinals=parse_discard_messages_option(ctx))
         self.message_loss = MessageLoss()
         self._address_repair = AddressRepair(ctx.kube, ctx.namespace, ctx.name, replicas, ctx.profile)
 
-    def execute(self) -> Object:
-        """Run the operation and return the result of ``pc_scale``, which lists the retained volumes."""
-        state = self.observe_initial_state()
+    def observe_initial_state(self) -> StepState:
+        """Observe the cluster. A voter without a pod is no problem if the user has asked for its removal."""
+        state = super().observe_initial_state()
         if self.ctx.params["replicas"] and scale.list_absent_voters(state, self.scale_options):
             self.ignored_reason_codes += ("voter_unexpected",)
-            state = self.observe_initial_state()
+            state = super().observe_initial_state()
+        return state
+
+    def assess(self, state: StepState) -> None:
+        """Choose how new members get their data, and find the messages that scaling would lose."""
         self.scale_options = self.scale_options._replace(use_seed=self._should_clone_volume(state))
         if self.scale_options.use_seed:
             replay_ms = read_replay_ms(self.ctx.kube, self.ctx.namespace, state.observation, state.profile)
             self.scale_options = self.scale_options._replace(replay_seconds=replay_ms / 1000)
         self.message_loss = self._find_message_loss(state)
-        result = self.run(state, f"{self.ctx.name} has {self.scale_options.replicas} members.")
 
+    def describe_idle(self, state: StepState) -> str:
+        """Return the summary for a cluster that has the requested size."""
+        return f"{self.ctx.name} has {self.scale_options.replicas} members."
+
+    def update_result(self, outcome: LoopResult[StepState]) -> None:
+        """List the volumes of the removed members."""
         patched_objects = [write.target for write in self.completed_writes if isinstance(write, Patch)]
-        retained_volumes = [obj["metadata"]["name"] for obj in patched_objects if obj["kind"] == PV_KIND]
-        return {
-            **result,
-            "kept": [{"volume": name, "remove": format_delete_pv_command(name)} for name in retained_volumes],
-        }
+        volumes = [obj["metadata"]["name"] for obj in patched_objects if obj["kind"] == PV_KIND]
+        self.result["kept"] = [{"volume": name, "remove": format_delete_pv_command(name)} for name in volumes]
 
     def _find_message_loss(self, state: StepState) -> MessageLoss:
         """Return the messages that scaling would lose.
@@ -368,6 +376,6 @@ def scale_cluster(ctx: ModuleContext) -> Object:
     current_ordinals = get_desired_ordinals(statefulset)
     replicas = requested_replicas or require_odd_replicas(len(current_ordinals))
     result = run_after_moving_leaders_if_needed(
-        ctx, current_ordinals[replicas:], lambda: ScaleOperation(ctx, replicas).execute()
+        ctx, current_ordinals[replicas:], lambda: run_operation(ScaleOperation(ctx, replicas))
     )
     return add_warning_if_outdated(ctx, repair_after_membership_change(ctx, result))

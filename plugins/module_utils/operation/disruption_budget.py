@@ -42,8 +42,10 @@ def block_evictions_temporarily(
     log: Log,
     has_lease: t.Callable[[], bool] = lambda: True,
     can_lift_inherited_block: t.Callable[[], bool] = lambda: False,
-) -> t.Iterator[None]:
+) -> t.Iterator[bool]:
     """Block evictions of members during a ``with`` block. A failed patch is logged, unless RBAC denies it.
+
+    Yield False if the block is this run's own, which is lifted at the end whatever the cluster's health.
 
     :param has_lease: returns whether this run still holds the Lease. If it does not, the PDB is left for the
         next holder to restore.
@@ -60,7 +62,7 @@ def block_evictions_temporarily(
             f" could not be updated: {error}"
         )
     try:
-        yield
+        yield not is_own_block
     finally:
         if has_lease():
             try:

@@ -105,6 +105,9 @@ class Lease:
         self.name = names.get_operation_lease_name(name)
         self.holder_identity = f"{socket.gethostname()}:{os.getpid()}:{secrets.token_hex(4)} {operation}"
 
+        self.predecessor = ""  # a holder that has kept the Lease for this run
+        self.is_handed_over = False  # leave the Lease held on exit, for a run that names this holder
+
         self._max_wait_seconds = wait
         self._log = tell
 
@@ -147,7 +150,11 @@ class Lease:
         self._renewal_thread.join()
         if not self.lost_to:
             # ``status`` reads from renewTime when the operation ended.
-            released = {"holderIdentity": None, "renewTime": format_kubernetes_microtime(time.time())}
+            released: Object = {"renewTime": format_kubernetes_microtime(time.time())}
+            if self.is_handed_over:  # nothing renews the Lease between two tasks
+                released["leaseDurationSeconds"] = MAX_LEASE_DURATION_SECONDS
+            else:
+                released["holderIdentity"] = None
             with contextlib.suppress(PcError):  # if the release fails, the Lease expires by itself
                 self._patch_spec(released, self.release_annotations)
 
@@ -176,6 +183,7 @@ class Lease:
                 time.time(),
                 unchanged_seconds=read_boot_clock_seconds() - unchanged_since,
                 was_renewed=was_renewed,
+                predecessor=self.predecessor,
             )
 
             if lease is None or decision.action == "take":

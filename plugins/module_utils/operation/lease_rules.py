@@ -28,6 +28,7 @@ def decide_lease_action(
     now: float,
     unchanged_seconds: float = 0.0,
     was_renewed: bool = False,
+    predecessor: str = "",
 ) -> LeaseDecision:
     """Return what a run that wants the Lease must do next.
 
@@ -35,10 +36,11 @@ def decide_lease_action(
     :param now: the current Unix time.
     :param unchanged_seconds: how long that run has observed the Lease without a change.
     :param was_renewed: whether the holder renewed the Lease while that run was waiting.
+    :param predecessor: a holder that has kept the Lease for that run.
     """
     if lease is None:
         return LeaseDecision("create")
-    if get_holder_identity(lease) in ("", own_identity):
+    if get_holder_identity(lease) in ("", own_identity, predecessor):
         return LeaseDecision("take")
 
     duration_seconds = min(

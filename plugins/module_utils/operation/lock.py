@@ -52,14 +52,15 @@ class ClusterLock:
         """
         self.ctx = ctx
         self.operation = operation
-        self._blocks_evictions = blocks_evictions
-        self._stops_members = stops_members or blocks_evictions
+        self.blocks_evictions = blocks_evictions
+        self.stops_members = stops_members
         self._scope = lease_scope or ctx.name
         self._wait_seconds = lease_wait_seconds
         self._lease: Lease | None = None
         self._noted_version: str | None = None
         self.follows_other_run = False  # another run may have held the Lease since ``note_lease_version``
         self._tidies_up = False  # True if this operation itself took the cluster's Lease
+        self.has_inherited_block = False
         self._is_protecting = False
         self._undo = contextlib.ExitStack()
 
@@ -85,16 +86,25 @@ class ClusterLock:
         return self._lease.lost_to if self._lease else ""
 
     def note_lease_version(self) -> None:
-        """Read the Lease, so that ``acquire`` can tell whether another run has held it since."""
-        if not self._find_lease_of_enclosing_operation():
-            lease_name = get_operation_lease_name(self._scope)
-            self._noted_version = get_version_if_free(
-                self.ctx.kube.get("Lease", lease_name, self.ctx.namespace)
-            )
+        """Read the Lease, so that this lock can tell later whether another run has held it since."""
+        self._noted_version = self._read_lease_version()
 
-    def acquire(self) -> None:
+    def has_other_run_overlapped(self) -> bool:
+        """Return whether another run may have held the Lease at any time since ``note_lease_version``."""
+        return self._noted_version is None or self._read_lease_version() != self._noted_version
+
+    def _read_lease_version(self) -> str | None:
+        if self._find_lease_of_enclosing_operation():
+            return ""
+        ctx = self.ctx
+        return get_version_if_free(
+            ctx.kube.get("Lease", get_operation_lease_name(self._scope), ctx.namespace)
+        )
+
+    def acquire(self, predecessor: str = "") -> None:
         """Take the Lease, unless this operation already has it, and remove what a killed run has left.
 
+        :param predecessor: a holder that has kept the Lease for this operation, with ``hand_over``.
         :raises Refused: another operation has the Lease, or a restore is unfinished.
         """
         ctx = self.ctx
@@ -102,6 +112,7 @@ class ClusterLock:
         if self._lease is not None:
             return
         lease = Lease(ctx.kube, ctx.namespace, self._scope, self.operation, self._wait_seconds, ctx.log)
+        lease.predecessor = predecessor
         self._lease = self._undo.enter_context(lease)
         self.follows_other_run = (
             lease.replaced_version is None or lease.replaced_version != self._noted_version
@@ -115,21 +126,38 @@ class ClusterLock:
         if self._is_protecting:
             return
         self._is_protecting = True
-        if self._blocks_evictions:
-            self._undo.enter_context(block_evictions(self.ctx))
-        elif self._tidies_up and not lift_inherited_block(self.ctx):
-            self._undo.callback(lift_inherited_block, self.ctx)  # the cluster may be healthy by then
-        if self._stops_members:
-            self._undo.enter_context(service_removal.remove_terminating_pods_from_services(self.ctx))
+        ctx, undo = self.ctx, self._undo
+        enclosing = [each for each in self._list_locks() if each is not self and each._is_protecting]
+        if any(each.blocks_evictions for each in enclosing):
+            return
+        if self.blocks_evictions:
+            self.has_inherited_block = undo.enter_context(block_evictions(ctx))
+        elif self._tidies_up and not lift_inherited_block(ctx):
+            undo.callback(lift_inherited_block, ctx)  # the cluster may be healthy by then
+        if (self.blocks_evictions or self.stops_members) and not any(
+            each.stops_members for each in enclosing
+        ):
+            undo.enter_context(service_removal.remove_terminating_pods_from_services(ctx))
+
+    def hand_over(self) -> str:
+        """Keep the Lease for the playbook's next task, and return the holder that the task must name."""
+        lease = t.cast(Lease, self._lease)
+        lease.is_handed_over = True
+        return lease.holder_identity
 
     def take(self) -> None:
         """Take the Lease and protect the members."""
         self.acquire()
         self.protect_members()
 
+    def _list_locks(self) -> list[ClusterLock]:
+        """Return the locks of all running operations that use the same Lease."""
+        return [
+            each for each in self.ctx.locks if isinstance(each, ClusterLock) and each._scope == self._scope
+        ]
+
     def _find_lease_of_enclosing_operation(self) -> Lease | None:
-        locks = (each for each in self.ctx.locks if isinstance(each, ClusterLock))
-        return next((each._lease for each in locks if each._scope == self._scope and each._lease), None)
+        return next((each._lease for each in self._list_locks() if each._lease), None)
 
     def on_release(self, undo: t.Callable[[], object]) -> None:
         """Call ``undo`` when the operation ends, before the Lease is released."""
@@ -154,7 +182,7 @@ def raise_if_restore_unfinished(ctx: ModuleContext) -> None:
     raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name, ctx.lock.operation))
 
 
-def block_evictions(ctx: ModuleContext) -> contextlib.AbstractContextManager[None]:
+def block_evictions(ctx: ModuleContext) -> contextlib.AbstractContextManager[bool]:
     """Block evictions of members during a ``with`` block. The run must have taken the Lease."""
     return disruption_budget.block_evictions_temporarily(
         ctx.kube,

@@ -9,7 +9,7 @@ import typing as t
 
 from ..aliases import Object, ReadOnlyDict
 from ..context import ModuleContext
-from ..errors import PcError
+from ..errors import PcError, Refused
 from .lock import ClusterLock, raise_if_restore_unfinished, read_reasons_to_keep_block
 
 
@@ -32,6 +32,7 @@ class Operation(abc.ABC):
     stops_members = False  # take terminating pods out of their Services; ``blocks_evictions`` implies this
     lease_scope = ""  # lock this name instead of the cluster's, for work that may overlap other operations
     uses_lease = True  # False where no Lease can exist. ``plan`` may still turn this off.
+    inherited_lease = ""  # the holder under whose name an earlier task has kept the Lease for this operation
 
     def __init__(self, ctx: ModuleContext) -> None:
         self.ctx = ctx
@@ -43,6 +44,8 @@ class Operation(abc.ABC):
         """Observe the cluster and work out what is left to do, without writing.
 
         This is called a second time if another operation may have run since, so it must read everything anew.
+
+        :raises Refused: no plan can be made for the cluster as it is.
         """
 
     def prepare_lease(self) -> None:
@@ -75,13 +78,7 @@ def run_operation(operation: Operation) -> Object:
     :raises PcError: a precondition failed, the operation stopped, or a request failed.
     """
     ctx = operation.ctx
-    with ClusterLock(
-        ctx,
-        operation.name,
-        blocks_evictions=operation.blocks_evictions,
-        stops_members=operation.stops_members,
-        lease_scope=operation.lease_scope,
-    ) as lock:
+    with ClusterLock(ctx, operation.name, lease_scope=operation.lease_scope) as lock:
         try:
             result = _plan_check_and_act(operation, lock)
         except PcError as error:
@@ -99,15 +96,11 @@ def run_operation(operation: Operation) -> Object:
 def _plan_check_and_act(operation: Operation, lock: ClusterLock) -> Object:
     ctx = operation.ctx
     if operation.uses_lease and not ctx.check_mode:
-        lock.note_lease_version()
-    plan = operation.plan()
-    if plan.has_changes and operation.uses_lease:
-        raise_if_restore_unfinished(ctx)
-        if not ctx.check_mode:
-            operation.prepare_lease()
-            lock.acquire()
-            if lock.follows_other_run:  # otherwise the plan is as good as one made under the Lease
-                plan = operation.plan()
+        plan = _plan_and_take_lease(operation, lock)
+    else:
+        plan = operation.plan()
+        if plan.has_changes and operation.uses_lease:
+            raise_if_restore_unfinished(ctx)
 
     if plan.has_changes:
         operation.check()
@@ -119,7 +112,41 @@ def _plan_check_and_act(operation: Operation, lock: ClusterLock) -> Object:
             lock.take()
         return operation.build_preview(plan)
 
-    lock.protect_members()
+    lock.blocks_evictions, lock.stops_members = operation.blocks_evictions, operation.stops_members
+    if operation.uses_lease:
+        lock.protect_members()
     result = operation.act()
     operation.changed |= bool(result.get("changed"))
     return {**result, "changed": operation.changed}
+
+
+def _plan_and_take_lease(operation: Operation, lock: ClusterLock) -> Plan:
+    """Return the plan, and take the Lease if the plan has changes.
+
+    The Lease's version shows whether another run has held the Lease since planning began. If none has, the
+    plan is as good as one made under the Lease. Otherwise the operation plans again, under the Lease.
+    """
+    if operation.inherited_lease:  # this run must release that Lease, whatever its plan is
+        lock.acquire(operation.inherited_lease)
+        return operation.plan()
+
+    def plan_again() -> Plan:
+        del operation.ctx.warnings[warning_count:]
+        return operation.plan()
+
+    warning_count = len(operation.ctx.warnings)
+    lock.note_lease_version()
+    try:
+        plan = operation.plan()
+    except Refused as error:
+        if error.reason == "restore_unfinished" or not lock.has_other_run_overlapped():
+            raise
+        lock.acquire()  # the error must name a running operation, and not one of its symptoms
+        return plan_again()
+
+    if not (plan.has_changes and operation.uses_lease):
+        return plan
+    raise_if_restore_unfinished(operation.ctx)
+    operation.prepare_lease()
+    lock.acquire()
+    return plan_again() if lock.follows_other_run else plan

@@ -1,10 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The base class of stepwise operations, whose actions are single writes.
-
-This file connects such an operation to the runner: preconditions, plan, loop and receipt. The subclasses make
-all the decisions.
-"""
+"""The loop of operations whose actions are single writes. The subclasses make all the decisions."""
 
 from __future__ import annotations
 
@@ -30,11 +26,11 @@ from ..server.profiles import Profile
 from ..timing import read_timing_options
 from ..wait import describe_wait_by_reasons, poll_until_timeout
 from . import message_watch, model, pod_specs, steps
-from .lock import ClusterLock, raise_if_restore_unfinished
+from .lock import raise_if_restore_unfinished
+from .loop import Ending, Iteration, LoopOperation
 from .model import Hold, Stability, Wait
+from .operation import Plan
 from .receipt import Receipt
-from .reconcile import Iteration, LoopResult, Operation
-from .runner import Ending, Plan, Procedure, run_procedure
 from .steps import (
     PV_KIND,
     PVC_KIND,
@@ -117,7 +113,7 @@ def build_member_pod_at_expected_revision(
         ) from error
 
 
-class StepwiseOperation(Operation[StepState]):
+class StepwiseOperation(LoopOperation[StepState]):
     """The base class for operations in which each step is one write, such as scaling.
 
     A subclass provides the preconditions, the plan and the choice of the next action.
@@ -127,18 +123,21 @@ class StepwiseOperation(Operation[StepState]):
     poll_interval_seconds = 0.5
     options: StepOptions
 
-    operation_name: str  # shown in the Lease, the receipt and error messages
+    blocks_evictions = True
     ignored_reason_codes: tuple[str, ...] = ()  # health problems that the operation itself causes
+    initial_state: StepState  # the state on which the plan is based
 
     def __init__(self, ctx: ModuleContext) -> None:
-        self.ctx = ctx
+        super().__init__(ctx)
+        self.title = f"the {self.name} operation"
         self.options = read_step_options(ctx)
-        self.lock = ClusterLock(ctx, self.operation_name, blocks_evictions=True)
-        self.progress = ctx.progress
         self.observer = create_operation_observer(ctx)
         self.completed_writes: list[WriteAction] = []
         self._initial_write_rate = content.WriteRate()
         self._last_progress_key = ""
+
+    def assess(self, state: StepState) -> None:
+        """Work out from the initial state what the preconditions, the plan and the decisions depend on."""
 
     @abc.abstractmethod
     def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
@@ -147,6 +146,10 @@ class StepwiseOperation(Operation[StepState]):
     @abc.abstractmethod
     def describe_plan(self, state: StepState) -> list[str]:
         """Return lines that describe the remaining steps and their impact; empty if nothing is left to do."""
+
+    def describe_idle(self, state: StepState) -> str:
+        """Return the summary of a run that has nothing to do."""
+        return ""
 
     @abc.abstractmethod
     def choose_next_action(self, state: StepState) -> Action:
@@ -161,9 +164,49 @@ class StepwiseOperation(Operation[StepState]):
         return ()
 
     def prepare_writes(self, state: StepState) -> None:
-        """Create what the steps depend on. The runner calls this method once it has the Lease."""
+        """Create what the steps depend on. The run has the Lease."""
 
-    # Running the operation
+    # Plan, check and start
+
+    def plan(self) -> Plan:
+        """Observe the cluster, and return the plan."""
+        self.initial_state = self.observe_initial_state()
+        self.assess(self.initial_state)
+        return self.plan_steps(self.initial_state)
+
+    def plan_steps(self, state: StepState) -> Plan:
+        """Return the plan for this state.
+
+        Only a cluster that meets the preconditions has a valid plan, even an empty one.
+        """
+        raise_if_restore_unfinished(self.ctx)
+        failed = list(self.check_preconditions(state))
+        if failed and (blocked_proxy := state.observation.blocked_proxy):
+            # Checks of the members fail because nothing is known about them, so report that cause first.
+            failed = [blocked_proxy, *(reason for reason in failed if reason != blocked_proxy)]
+        raise_first([reason.to_error() for reason in failed])
+
+        lines = self.result["plan"] = self.describe_plan(state)
+        summary = lines[0] if lines else self.describe_idle(state)
+        return Plan(bool(lines), {"summary": summary}, state.observation.evictions_blocked)
+
+    def check(self) -> None:
+        """Log the plan, and warn about the messages on the members that stop."""
+        state = self.initial_state
+        self.ctx.progress.log_changes([f"plan: {line}" for line in self.result["plan"]])
+        message_watch.warn_before_stopping(self.ctx, state.observation, self.list_members_to_stop(state))
+
+    def start(self) -> None:
+        """Create what the steps depend on, and watch the broker if members will stop."""
+        self.prepare_writes(self.initial_state)
+        if self.list_members_to_stop(self.initial_state):
+            self.write_watch.start(self.initial_state.observation)
+
+    def build_receipt(self, ending: Ending, started_at: float, ended_at: float) -> Receipt:
+        """Return a receipt that lists the plan and every completed write."""
+        done = [write.description for write in self.completed_writes]
+        facts = {"cluster": self.ctx.name, "plan": self.result["plan"], "done": done}
+        return replace(super().build_receipt(ending, self.initial_state.at, ended_at), facts=facts)
 
     def observe_initial_state(self) -> StepState:
         """Observe the cluster and return the state on which the plan is based.
@@ -190,14 +233,6 @@ class StepwiseOperation(Operation[StepState]):
             state = self._observe_once(state.stability)
         self._initial_write_rate = state.stability.write_rate
         return state
-
-    def run(self, state: StepState, idle_summary: str) -> Object:
-        """Run the operation from its initial state and return the module's result.
-
-        :param idle_summary: the summary to return if there is nothing to do.
-        :raises PcError: a precondition failed, or the operation stopped.
-        """
-        return run_procedure(_StepwiseProcedure(self, state, idle_summary))
 
     # One loop iteration
 
@@ -253,11 +288,8 @@ class StepwiseOperation(Operation[StepState]):
             or action
         )
 
-    def format_progress_lines(self, state: StepState, action: Action) -> t.Iterator[str]:
-        """Yield a progress line for the action.
-
-        Yield nothing if the previous line already reported the same write or the same reason code.
-        """
+    def report_progress(self, state: StepState, action: Action) -> None:
+        """Log the action, unless the previous line reported the same write or the same reason code."""
         if isinstance(action, (Wait, Hold)):
             reason = action.reasons[0]
             progress_key = f"{'waiting' if isinstance(action, Wait) else 'stopped'}: {reason.code}"
@@ -267,7 +299,7 @@ class StepwiseOperation(Operation[StepState]):
 
         if progress_key != self._last_progress_key:
             self._last_progress_key = progress_key
-            yield line
+            self.ctx.log(line)
 
     def wait_for_next_iteration(self, iteration: Iteration[StepState]) -> Iteration[StepState]:
         """Block until a pod changes or the poll interval ends. Return immediately after a write."""
@@ -280,12 +312,12 @@ class StepwiseOperation(Operation[StepState]):
             )
         return iteration
 
-    def act(self, action: WriteAction, state: StepState) -> bool:
+    def apply(self, action: WriteAction, state: StepState) -> bool:
         """Carry out one API write or one request to the raft leader. Return False if the request failed."""
         if not isinstance(action, ChangeVoters):
             self.apply_write(action, state)
         elif error_text := self._request_membership_change(action, state):
-            self.progress.log_changes(
+            self.ctx.progress.log_changes(
                 [f"{state.get_pod_name(action.leader_ordinal)}  raft membership change failed: {error_text}"]
             )
             return False
@@ -336,61 +368,6 @@ class StepwiseOperation(Operation[StepState]):
             patch_without_restart(kube, target, patch)
         else:
             kube.merge_patch(target["kind"], namespace, metadata["name"], patch)
-
-
-class _StepwiseProcedure(Procedure[StepState]):
-    """The adapter that lets ``run_procedure`` run a ``StepwiseOperation``."""
-
-    def __init__(self, operation: StepwiseOperation, initial_state: StepState, idle_summary: str) -> None:
-        super().__init__(operation.lock)
-        self.title = f"the {operation.operation_name} operation"
-        self._stepwise_operation = operation
-        self._initial_state = initial_state
-        self._idle_summary = idle_summary
-
-    def plan(self) -> Plan:
-        """Check the preconditions and return the plan.
-
-        The plan is valid only if the preconditions are met, so they are checked even if nothing is left to
-        do.
-        """
-        raise_if_restore_unfinished(self.ctx)
-        failed = list(self._stepwise_operation.check_preconditions(self._initial_state))
-        if failed and (blocked_proxy := self._initial_state.observation.blocked_proxy):
-            # Checks of the members fail because nothing is known about them, so report that cause first.
-            failed = [blocked_proxy, *(reason for reason in failed if reason != blocked_proxy)]
-        raise_first([reason.to_error() for reason in failed])
-
-        lines = self.result["plan"] = self._stepwise_operation.describe_plan(self._initial_state)
-        summary = lines[0] if lines else self._idle_summary
-        return Plan(bool(lines), {"summary": summary}, self._initial_state.observation.evictions_blocked)
-
-    def check(self) -> None:
-        """Log the plan."""
-        self.ctx.progress.log_changes([f"plan: {line}" for line in self.result["plan"]])
-        ordinals = self._stepwise_operation.list_members_to_stop(self._initial_state)
-        message_watch.warn_before_stopping(self.ctx, self._initial_state.observation, ordinals)
-
-    def start(self) -> StepwiseOperation:
-        """Return the stepwise operation for the loop to run."""
-        self._stepwise_operation.prepare_writes(self._initial_state)
-        if self._stepwise_operation.list_members_to_stop(self._initial_state):
-            self.write_watch.start(self._initial_state.observation)
-        return self._stepwise_operation
-
-    def describe_end(self, loop_result: LoopResult[StepState]) -> Ending:
-        """Return a successful Ending with the summary of the final action."""
-        return Ending("done", loop_result.action.summary)
-
-    def build_receipt(self, ending: Ending, started_at: float, ended_at: float) -> Receipt:
-        """Return a receipt (operation record) that lists the plan and every completed write."""
-        write_descriptions = [write.description for write in self._stepwise_operation.completed_writes]
-        facts = {
-            "cluster": self.ctx.name,
-            "plan": self.result.get("plan", []),
-            "done": write_descriptions,
-        }
-        return replace(super().build_receipt(ending, self._initial_state.at, ended_at), facts=facts)
 
 
 def _index_by_kind_and_name(objects: t.Iterable[Object | None]) -> dict[tuple[str, str], Object]:

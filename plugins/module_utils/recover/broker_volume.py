@@ -16,7 +16,7 @@ from ..context import ModuleContext
 from ..errors import Refused, report_changed_on_error, retry_on_conflict
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
-from ..operation.lock import ClusterLock, hold_lease
+from ..operation.operation import Operation, Plan, run_operation
 from ..records.names import list_possible_broker_names
 from ..volumes import pvc_writes
 from ..volumes.broker_pvc_act import plan_pvc_for_volume
@@ -46,35 +46,76 @@ def secure_volume(ctx: ModuleContext) -> bool:
 
     The members' recovery comes first, and may stop that pod.
     """
-    repair = _Repair(ctx, "")
-    if repair.rebind and not ctx.check_mode:
-        with hold_lease(ctx, "recover"):
-            if (repair := _Repair(ctx, "")).rebind:
-                repair.retain_and_record(repair.rebind)
-    return bool(repair.rebind or repair.recorded)
+    return bool(run_operation(BrokerVolumeRetention(ctx))["needs_repair"])
+
+
+class BrokerVolumeRetention(Operation):
+    """Keeps the volume of a broker whose PVC needs a repair."""
+
+    name = "recover"
+
+    def plan(self) -> Plan:
+        """Return whether the PVC has to be replaced."""
+        repair = self._repair = _Repair(self.ctx, "")
+        self.result["needs_repair"] = bool(repair.rebind or repair.recorded)
+        return Plan(repair.rebind is not None, {})
+
+    def act(self) -> Object:
+        """Retain the volume, and record it for the repair."""
+        self._repair.retain_and_record(t.cast(Rebind, self._repair.rebind))
+        return self.result
 
 
 def repair_pvc(ctx: ModuleContext, result: Object, named: ClusterVolume | None = None) -> Object:
     """Replace the broker's PVC if that is needed, except in check mode, and add that to a result."""
-    volume_name = named.name if named else ""
-    repair = _Repair(ctx, volume_name)
-    if repair.rebind is None:
-        return result
-    lines = [*([f"return to {named.describe()}"] if named else []), *repair.rebind.describe(repair.pvc_name)]
-    if repair.broker:
-        lines.append(lifecycle.describe_restart(repair.name))
-    with ClusterLock(ctx, "recover"), report_changed_on_error(result["changed"]):
-        repair.check(repair.rebind)
-        # Read again, now that no other operation can run.
-        if ctx.announce_plan(lines) and (repair := _Repair(ctx, volume_name)).rebind:
-            if repair.broker:
-                read_members(ctx, must_be_healthy=False)  # the broker could not start again without them
-            with report_changed_on_error(changed=True):
-                repair.carry_out(ctx, repair.rebind)
-    summary = f"{result['summary']} PVC {repair.pvc_name} was replaced."
-    if not repair.broker:
-        summary += " Run the broker playbook to start the broker."
-    return {**result, "changed": True, "plan": [*result["plan"], *lines], "summary": summary.strip()}
+    with report_changed_on_error(result["changed"]):
+        return run_operation(BrokerPvcRepair(ctx, result, named))
+
+
+class BrokerPvcRepair(Operation):
+    """Stops the broker, and replaces its PVC."""
+
+    name = "recover"
+
+    def __init__(self, ctx: ModuleContext, result: Object, named: ClusterVolume | None) -> None:
+        """:param result: the recovery's result so far, to which this operation adds."""
+        super().__init__(ctx)
+        self.result, self._named = result, named
+
+    def plan(self) -> Plan:
+        """Return the volume that the broker gets."""
+        named, result = self._named, self.result
+        repair = self._repair = _Repair(self.ctx, named.name if named else "")
+        if repair.rebind is None:
+            return Plan(False, {})
+        self._rebind = repair.rebind
+        self._lines = [
+            *([f"return to {named.describe()}"] if named else []),
+            *repair.rebind.describe(repair.pvc_name),
+            *([lifecycle.describe_restart(repair.name)] if repair.broker else []),
+        ]
+        summary = f"{result['summary']} PVC {repair.pvc_name} was replaced."
+        if not repair.broker:
+            summary += " Run the broker playbook to start the broker."
+        self._additions = {
+            "changed": True,
+            "plan": [*result["plan"], *self._lines],
+            "summary": summary.strip(),
+        }
+        return Plan(True, self._additions)
+
+    def check(self) -> None:
+        """Dry-run the writes, and log the plan."""
+        self._repair.check(self._rebind)
+        self.ctx.progress.log_changes([f"plan: {line}" for line in self._lines])
+        if self._repair.broker and not self.ctx.check_mode:
+            read_members(self.ctx, must_be_healthy=False)  # the broker could not start again without them
+
+    def act(self) -> Object:
+        """Replace the PVC."""
+        self.changed = True
+        self._repair.carry_out(self._rebind)
+        return {**self.result, **self._additions}
 
 
 class _Repair:
@@ -116,7 +157,7 @@ class _Repair:
                 self._ctx.kube, self.broker, {REBIND_ANNOTATION: rebind.new_volume}, {}
             )
 
-    def carry_out(self, ctx: ModuleContext, rebind: Rebind) -> None:
+    def carry_out(self, rebind: Rebind) -> None:
         """Stop the broker, and replace its PVC."""
         ctx, is_switch = self._ctx, rebind.old_volume != rebind.new_volume
         self.retain_and_record(rebind)

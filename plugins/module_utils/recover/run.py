@@ -39,6 +39,7 @@ from ..membership.gather_run import run_after_moving_leaders_if_needed
 from ..observers import create_observer
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.lock import lift_block_of_killed_run
+from ..operation.operation import Operation, Plan, run_operation
 from ..operation.steps import PV_KIND, Action, StepState
 from ..operation.stepwise import StepwiseOperation, is_operation_confirmed
 from ..records.journal import get_backup_id_of_unfinished_restore
@@ -49,6 +50,7 @@ from ..volumes import member_count, pvc_record_act
 from ..volumes.data_annotations import was_created_with_data
 from ..volumes.data_annotations_act import try_finish_new_pvcs
 from ..volumes.observe import StorageObserver
+from ..volumes.pvc_record import PvcRecordUpdateResult
 from ..wait import describe_wait_by_reasons
 from . import broker_volume, diagnosis, survivors, unrecorded_volumes, without_statefulset
 from .decide import decide_next_recovery_action
@@ -64,6 +66,10 @@ CRASHED_MEMBERS_HINT = (
     " which works without a quorum. If a member's log shows a damaged volume, list that member's ordinal in"
     " ``pc_lost`` to treat the volume as lost. For any other cause, run the ``status`` playbook and follow"
     " its advice."
+)
+RESTORE_LINE = (
+    "a copy of a surviving volume will be tested in an isolated test cluster, then restored to every"
+    " member; the old volumes will be retained"
 )
 RESULT_DEFAULTS: Object = {"then": [], "id": "", "entries": [], "size": ""}
 
@@ -92,10 +98,10 @@ def recover_cluster(ctx: ModuleContext) -> Object:
             id=backup_id,
         )
     elif not effective_ctx.kube.exists("StatefulSet", ctx.name, ctx.namespace):
-        plan, changed, size = without_statefulset.prepare_volumes_for_deployment(
-            effective_ctx, options, is_terminating
+        reserved = run_operation(
+            without_statefulset.VolumeReservation(effective_ctx, options, is_terminating)
         )
-        result = _build_result(plan, "deploy", changed=changed, size=size)
+        result = _build_result(reserved["plan"], "deploy", changed=reserved["changed"], size=reserved["size"])
     elif is_terminating:
         raise Refused(
             "namespace_terminating",
@@ -156,7 +162,7 @@ def _recover_with_statefulset(ctx: ModuleContext, options: RecoverOptions, may_c
     if plan and ctx.check_mode:
         return _build_result(plan)
     with report_changed_on_error(changed=bool(plan)):
-        result = Recovery(ctx, options).recover(may_copy)
+        result = _recover_members(ctx, options, may_copy)
     if switch_plan:
         result["summary"] = (
             "The cluster now uses the volumes named in pc_volumes, and the replaced volumes are kept."
@@ -168,6 +174,30 @@ def _recover_with_statefulset(ctx: ModuleContext, options: RecoverOptions, may_c
     return {**result, "plan": [*plan, *result["plan"]], "changed": result["changed"] or bool(plan)}
 
 
+def _recover_members(ctx: ModuleContext, options: RecoverOptions, may_copy: bool) -> Object:
+    """Plan or carry out the recovery that matches the damage, and return the module's result.
+
+    :param may_copy: whether volume copies may be created and inspected, even if this run only plans.
+    """
+    recovery = Recovery(ctx, options)
+    result = run_operation(recovery)
+    if recovery.needs_survivor_backup:
+        return run_operation(SurvivorBackup(recovery, may_copy))
+    if recovery.volume_record:
+        return run_operation(recovery.volume_record)
+    if ctx.check_mode or result.get("then"):
+        return result
+    with report_changed_on_error(changed=result["changed"]):
+        follow_up_result = (
+            recovery.replace_lost_members()
+            if recovery.damage.has_surviving_majority
+            else _recover_members(ctx, options, may_copy)
+        )
+    concerns = [*result["concerns"], *follow_up_result.get("concerns", ())]
+    changed = result["changed"] or bool(follow_up_result)
+    return {**result, **follow_up_result, "concerns": concerns, "changed": changed}
+
+
 def _repair_addresses(ctx: ModuleContext, options: RecoverOptions) -> list[str]:
     """Let members on restored volumes reach each other: a tool such as Velero omits their DNS names."""
     statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
@@ -175,30 +205,44 @@ def _repair_addresses(ctx: ModuleContext, options: RecoverOptions) -> list[str]:
     repair = AddressRepair(ctx.kube, ctx.namespace, ctx.name, replicas, ctx.profile)
     if not replicas or not repair.is_needed():
         return []
-    recovery = Recovery(ctx, options)
-    state = recovery.observe(None)
-    ordinals = list(get_desired_ordinals(statefulset))
-    if not all(was_created_with_data(state.find_pvc(each)) for each in ordinals) or not any(
-        reason.code == "claim_unknown" for reason in state.health.reasons
-    ):
-        return []
-    plan = [
-        (
+    return list(run_operation(RestoredAddressRepair(Recovery(ctx, options), repair))["plan"])
+
+
+class RestoredAddressRepair(Operation):
+    """Repairs the DNS names of members whose volumes another tool has restored."""
+
+    name = "recover"
+
+    def __init__(self, recovery: Recovery, repair: AddressRepair) -> None:
+        super().__init__(recovery.ctx)
+        self._recovery, self._repair = recovery, repair
+
+    def plan(self) -> Plan:
+        """Return the repair if every member runs on a restored volume that is not accepted yet."""
+        state = self._recovery.observe(None)
+        self._statefulset = state.statefulset
+        pvcs = map(state.find_pvc, get_desired_ordinals(state.statefulset))
+        is_due = all(map(was_created_with_data, pvcs)) and any(
+            reason.code == "claim_unknown" for reason in state.health.reasons
+        )
+        line = (
             "the members' DNS names are repaired, and the volumes that another tool restored are accepted if"
             " they all contain the same records"
         )
-    ]
-    with recovery.lock:
-        if ctx.announce_plan(plan):
-            repair.apply(statefulset, ctx.log)
-            for _attempt in ctx.waiter.poll(1.0):
-                reasons = [
-                    each for each in recovery.observe(None).health.reasons if each.code != "claim_unknown"
-                ]
-                if not reasons:
-                    break
-                describe_wait_by_reasons(reasons)
-    return plan
+        self.result["plan"] = [line] if is_due else []
+        self.ctx.progress.log_changes([f"plan: {line}"] if is_due else [])
+        return Plan(is_due, {})
+
+    def act(self) -> Object:
+        """Write the Services, and wait until the members have found each other."""
+        self.changed = True
+        self._repair.apply(self._statefulset, self.ctx.log)
+        for _attempt in self.ctx.waiter.poll(1.0):
+            health = self._recovery.observe(None).health
+            if not (reasons := [each for each in health.reasons if each.code != "claim_unknown"]):
+                break
+            describe_wait_by_reasons(reasons)
+        return self.result
 
 
 def _log_plan_and_build_result(
@@ -244,21 +288,21 @@ def _find_backup_id_of_unfinished_recovery(ctx: ModuleContext) -> str:
 class Recovery(StepwiseOperation):
     """The operation that recovers a cluster whose StatefulSet still exists."""
 
-    operation_name = "recover"
+    name = "recover"
     damage: VolumeLossAssessment
     message_loss_lines: t.Sequence[str] = ()
+    # An empty plan may name the operation that must run instead.
+    volume_record: VolumeRecord | None = None
+    needs_survivor_backup = False
 
     def __init__(self, ctx: ModuleContext, options: RecoverOptions) -> None:
         super().__init__(ctx)
         self.recover_options = options
 
-    def recover(self, may_copy: bool) -> Object:
-        """Assess the damage, plan or carry out the matching recovery, and return the module's result.
-
-        :param may_copy: whether volume copies may be created and inspected, even if this run only plans.
-        """
+    def plan(self) -> Plan:
+        """Assess the damage, and plan the steps that let the surviving members serve again."""
         options = self.recover_options
-        state = self.observe_initial_state()
+        state = self.initial_state = self.observe_initial_state()
         ordinals = diagnosis.find_member_ordinals(state, options.replicas)
         if unknown_ordinals := sorted(set(options.lost_ordinals) - set(ordinals)):
             hint = f"Use only ordinals from {list(ordinals)} in ``pc_lost``."
@@ -270,49 +314,40 @@ class Recovery(StepwiseOperation):
         intact_ordinals = unrecorded_volumes.list_members_on_intact_volumes(
             state, ordinals, options.lost_ordinals
         )
-        if unrecorded_volumes.were_volumes_restored(state, intact_ordinals, options.volumes) and (
-            accepted := self._record_intact_volumes(state, intact_ordinals, is_vouched_for=True)
-        ):
-            return accepted
+        is_restored = unrecorded_volumes.were_volumes_restored(state, intact_ordinals, options.volumes)
+        if is_restored and self._can_record_volumes(intact_ordinals, is_vouched_for=True):
+            return Plan(False, {})
         raise_first(self._check_volumes_are_really_lost(state, intact_ordinals))
         raise_first([reason.to_error() for reason in self.check_preconditions(state)])
-        if (
-            intact_ordinals
-            and damage.lost_members.keys() == set(intact_ordinals)
-            and (recorded_result := self._record_intact_volumes(state, intact_ordinals))
-        ):
-            return recorded_result
+        are_all_intact = intact_ordinals and damage.lost_members.keys() == set(intact_ordinals)
+        if are_all_intact and self._can_record_volumes(intact_ordinals):
+            return Plan(False, {})
         if (
             not damage.lost_members
             and not damage.released_volumes
             and (other_result := self._diagnose_problems_other_than_volume_loss(state))
         ):
-            return other_result
+            return Plan(False, other_result)
 
-        if not damage.has_surviving_majority and not self.describe_plan(state):
-            with self.lock:
-                return self._back_up_best_surviving_volume(state, may_copy)
-
+        self.message_loss_lines = ()
         if damage.has_surviving_majority:
-            self.message_loss_lines = self._describe_message_loss(
+            self.message_loss_lines = self.describe_message_loss(
                 state, damage.lost_members, shards_can_fail_over=True
             )
-        result = self.run(state, "Every member has its volume and is serving.")
-        if self.ctx.check_mode:
-            return result
-        with report_changed_on_error(changed=result["changed"]):
-            follow_up_result = (
-                self._replace_lost_members()
-                if damage.has_surviving_majority
-                else Recovery(self.ctx, options).recover(may_copy)
-            )
-        concerns = [*result["concerns"], *follow_up_result.get("concerns", ())]
-        return {
-            **result,
-            **follow_up_result,
-            "concerns": concerns,
-            "changed": result["changed"] or bool(follow_up_result),
-        }
+        elif not self.describe_plan(state):
+            self.needs_survivor_backup = True
+            return Plan(False, {})
+        return self.plan_steps(state)
+
+    def describe_idle(self, state: StepState) -> str:
+        """Return the summary for a cluster that needs no recovery."""
+        return "Every member has its volume and is serving."
+
+    def _can_record_volumes(self, ordinals: list[int], is_vouched_for: bool = False) -> bool:
+        """Return whether these members may keep their new volumes, and set ``volume_record`` if so."""
+        record = VolumeRecord(self, ordinals, is_vouched_for)
+        self.volume_record = record if record.write(dry_run=True).changed else None
+        return self.volume_record is not None
 
     def _check_volumes_are_really_lost(self, state: StepState, intact_ordinals: list[int]) -> list[Refused]:
         """Return an error if there is another explanation for the members that seem to have lost volumes."""
@@ -340,44 +375,7 @@ class Recovery(StepwiseOperation):
             return without_statefulset.check_for_unused_volumes(spec, accounted_for, volumes)
         return []
 
-    def _record_intact_volumes(
-        self, state: StepState, ordinals: list[int], is_vouched_for: bool = False
-    ) -> Object | None:
-        """Record the current volumes of these members on the StatefulSet, and return the module's result.
-
-        Return None, without writing, unless the cluster is healthy and all members have the same records.
-        """
-        observer = create_observer(self.ctx, content=COMPARE_IF_LOG_PURGED)
-        record = functools.partial(
-            pvc_record_act.record_pvcs_on_statefulset,
-            observer,
-            discarded=ordinals,
-            is_vouched_for=is_vouched_for,
-        )
-        planned = record(check_mode=True)
-        if not planned.changed:
-            return None
-
-        plan = [
-            f"{state.get_pod_name(ordinal)}  keeps its new volume, which has the same records as the other"
-            " members' volumes; the volume's name is recorded on the StatefulSet"
-            for ordinal in ordinals
-        ]
-        plan += shard_loss.format_message_loss_lines(planned.message_loss, self.ctx.name)
-        if is_vouched_for:
-            plan.append("check the data before you confirm, because all members may be missing the same data")
-        plan += unrecorded_volumes.offer_earlier_volumes(state, ordinals)
-        result = _log_plan_and_build_result(self.ctx, plan, changed=True)
-        if not self.ctx.check_mode:
-            with self.lock:
-                self.ctx.take_lease()
-                if planned.message_loss:
-                    self.prepare_writes(state)
-                blockers = record(check_mode=False).blockers
-            raise_first([reason.to_error() for reason in blockers])
-        return result
-
-    def _describe_message_loss(
+    def describe_message_loss(
         self, state: StepState, ordinals: t.Collection[int], shards_can_fail_over: bool
     ) -> list[str]:
         """Return plan lines that say which broker messages are lost together with these members' volumes.
@@ -461,7 +459,7 @@ class Recovery(StepwiseOperation):
             )
         return None
 
-    def _replace_lost_members(self) -> Object:
+    def replace_lost_members(self) -> Object:
         """Give a new volume to each member that has lost its volume.
 
         If an earlier run left a member's replacement unfinished, that member goes first. Return the values to
@@ -485,98 +483,6 @@ class Recovery(StepwiseOperation):
             if self.damage.lost_members
             else {}
         )
-
-    def _back_up_best_surviving_volume(self, state: StepState, may_copy: bool) -> Object:
-        """Save the most complete surviving volume as a backup, from which the cluster can be restored.
-
-        This is used when too few members have their volumes to elect a leader. The ``drill`` (restore test)
-        and ``restore`` playbooks then finish the recovery. In check mode no backup is saved.
-        """
-        ctx, damage, options = self.ctx, self.damage, self.recover_options
-        candidates = self._list_surviving_members_to_inspect()
-        store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
-        signing_keys = store.read_signing_keys(options.signing_key_file)
-        backup_options = replace(SURVIVOR_BACKUP_OPTIONS, snapshot_class=options.snapshot_class)
-        backup_run = build_backup_run(self.ctx, backup_options, store, signing_keys)
-        examiner = SurvivingVolumeInspector(backup_run, state, peers.read_configured_peers(state))
-        for ordinal in candidates:
-            examiner.check_volume_and_choose_snapshot_class(ordinal)
-
-        volume_count_text = f"{len(damage.surviving_ordinals)} of {len(damage.ordinals)} volumes remain"
-        plan = [f"{volume_count_text}, which is too few to elect a leader"]
-        plan += [f"{state.get_pod_name(ordinal)}  {cause}" for ordinal, cause in damage.lost_members.items()]
-        restore_line = (
-            "a copy of a surviving volume will be tested in an isolated test cluster, then restored to every"
-            " member; the old volumes will be retained"
-        )
-        if not may_copy:
-            # With several candidates, any of them may be chosen, so any of them may be overwritten.
-            overwritten_ordinals = [ordinal for ordinal in damage.ordinals if [ordinal] != candidates]
-            plan += self._describe_message_loss(state, overwritten_ordinals, shards_can_fail_over=False)
-            return _log_plan_and_build_result(
-                ctx,
-                [
-                    *plan,
-                    restore_line,
-                    "a run without --check inspects copies of the volumes and reports which data is lost",
-                ],
-            )
-
-        self.ctx.take_lease()
-        backup_run.snapshots.delete_objects_and_their_data(store.list_leftover_objects(signing_keys))
-        latest_manifest = next(
-            (
-                backup.manifest
-                for backup in store.list_backups(signing_keys)
-                if not catalog.find_problem_code(backup, signing_keys) and not backup.is_data_lost
-            ),
-            None,
-        )
-        try:
-            examined = {ordinal: examiner.snapshot_and_inspect_volume(ordinal) for ordinal in candidates}
-            all_survivors = [examination.survivor for examination in examined.values()]
-            is_chosen_by_user = options.survivor_ordinal is not None
-            best = (
-                all_survivors[0]
-                if is_chosen_by_user
-                else survivors.choose_member_with_most_data(all_survivors, latest_manifest, state.profile)
-            )
-            plan += [
-                *map(survivors.describe_surviving_member, all_survivors),
-                *survivors.format_plan_lines(best, latest_manifest, state.profile),
-                restore_line,
-            ]
-            overwritten_ordinals = [ordinal for ordinal in damage.ordinals if ordinal != best.ordinal]
-            plan += self._describe_message_loss(state, overwritten_ordinals, shards_can_fail_over=False)
-            result = _log_plan_and_build_result(
-                ctx, plan, "drill", "restore", entries=survivors.summarize_log_indexes(best, latest_manifest)
-            )
-            if ctx.check_mode:
-                return result
-            return {
-                **result,
-                "changed": True,
-                "id": examiner.save_snapshot_as_backup(examined[best.ordinal], damage.ordinals),
-            }
-        finally:
-            backup_run.delete_temporary_objects()
-
-    def _list_surviving_members_to_inspect(self) -> list[int]:
-        """Return the ordinals of the members from whose volumes the cluster could be recovered.
-
-        These are all members that still have a volume, or only the member that the user chose.
-
-        :raises Refused: the member that the user chose has no surviving volume.
-        """
-        surviving_ordinals = self.damage.surviving_ordinals
-        chosen_ordinal = self.recover_options.survivor_ordinal
-        if chosen_ordinal is not None and chosen_ordinal not in surviving_ordinals:
-            raise Refused(
-                "ordinal_unknown",
-                f"Cannot recover from member {chosen_ordinal}: it has no surviving volume.",
-                f"Set ``pc_survivor`` to one of the ordinals {surviving_ordinals}.",
-            )
-        return surviving_ordinals if chosen_ordinal is None else [chosen_ordinal]
 
     def read_extra_kubernetes_objects(self, state: StepState) -> t.Iterator[Object | None]:
         """Read the additional objects that a recovery needs.
@@ -606,3 +512,158 @@ class Recovery(StepwiseOperation):
     def choose_next_action(self, state: StepState) -> Action:
         """Return the next action of the recovery."""
         return decide_next_recovery_action(state, self.damage, self.recover_options.lost_ordinals)
+
+
+class VolumeRecord(Operation):
+    """Records the members' new volumes on the StatefulSet, if all members are healthy and agree."""
+
+    name = "recover"
+
+    def __init__(self, recovery: Recovery, ordinals: list[int], is_vouched_for: bool) -> None:
+        super().__init__(recovery.ctx)
+        self._recovery, self._ordinals, self._is_vouched_for = recovery, ordinals, is_vouched_for
+        self._observer = create_observer(self.ctx, content=COMPARE_IF_LOG_PURGED)
+
+    def write(self, dry_run: bool) -> PvcRecordUpdateResult:
+        """Compare the members' records, and write the annotation if they agree."""
+        return pvc_record_act.record_pvcs_on_statefulset(
+            self._observer, dry_run, discarded=self._ordinals, is_vouched_for=self._is_vouched_for
+        )
+
+    def plan(self) -> Plan:
+        """Return the volumes that the members keep, and the messages that were lost with the old ones."""
+        state, ordinals = self._recovery.initial_state, self._ordinals
+        self._message_loss = self.write(dry_run=True).message_loss
+        plan = [
+            f"{state.get_pod_name(ordinal)}  keeps its new volume, which has the same records as the other"
+            " members' volumes; the volume's name is recorded on the StatefulSet"
+            for ordinal in ordinals
+        ]
+        plan += shard_loss.format_message_loss_lines(self._message_loss, self.ctx.name)
+        if self._is_vouched_for:
+            plan.append("check the data before you confirm, because all members may be missing the same data")
+        plan += unrecorded_volumes.offer_earlier_volumes(state, ordinals)
+        self.result = _log_plan_and_build_result(self.ctx, plan, changed=True)
+        return Plan(True, {})
+
+    def act(self) -> Object:
+        """Request the broker's restart if messages are lost, and write the annotation."""
+        if self._message_loss:
+            self._recovery.prepare_writes(self._recovery.initial_state)
+        raise_first([reason.to_error() for reason in self.write(dry_run=False).blockers])
+        return self.result
+
+
+class SurvivorBackup(Operation):
+    """Saves the most complete surviving volume as a backup, if too few volumes remain to elect a leader.
+
+    The ``drill`` (restore test) and ``restore`` playbooks then finish the recovery. An unconfirmed recovery
+    also acts, because only copies of the volumes show which data is lost, but it saves no backup.
+    """
+
+    name = "recover"
+
+    def __init__(self, recovery: Recovery, may_copy: bool) -> None:
+        super().__init__(replace(recovery.ctx, check_mode=not may_copy))
+        self._recovery = recovery
+
+    def plan(self) -> Plan:
+        """Return the volumes that remain, and choose those to inspect."""
+        ctx, recovery = self.ctx, self._recovery
+        state = self._state = recovery.observe(None)
+        damage, options = recovery.damage, recovery.recover_options
+        if diagnosis.assess_volume_loss(state, damage.ordinals, options.lost_ordinals).has_surviving_majority:
+            raise Refused(
+                "changed_meanwhile", "Cannot recover as planned: a majority of the volumes is back."
+            )
+        self._candidates = self._list_surviving_members_to_inspect()
+        self._store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
+        self._signing_keys = self._store.read_signing_keys(options.signing_key_file)
+        backup_options = replace(SURVIVOR_BACKUP_OPTIONS, snapshot_class=options.snapshot_class)
+        self._backup_run = build_backup_run(ctx, backup_options, self._store, self._signing_keys)
+        self._examiner = SurvivingVolumeInspector(self._backup_run, state, peers.read_configured_peers(state))
+
+        volume_count_text = f"{len(damage.surviving_ordinals)} of {len(damage.ordinals)} volumes remain"
+        self._lines = [
+            f"{volume_count_text}, which is too few to elect a leader",
+            *(f"{state.get_pod_name(ordinal)}  {cause}" for ordinal, cause in damage.lost_members.items()),
+        ]
+        return Plan(True, {})
+
+    def check(self) -> None:
+        """Check that each candidate's volume can be copied."""
+        for ordinal in self._candidates:
+            self._examiner.check_volume_and_choose_snapshot_class(ordinal)
+
+    def build_preview(self, plan: Plan) -> Object:
+        """Return the plan of check mode, in which any candidate may be chosen, and any may be overwritten."""
+        recovery = self._recovery
+        overwritten = [ordinal for ordinal in recovery.damage.ordinals if [ordinal] != self._candidates]
+        lines = [
+            *self._lines,
+            *recovery.describe_message_loss(self._state, overwritten, shards_can_fail_over=False),
+            RESTORE_LINE,
+            "a run without --check inspects copies of the volumes and reports which data is lost",
+        ]
+        return _log_plan_and_build_result(self.ctx, lines)
+
+    def act(self) -> Object:
+        """Inspect a copy of each candidate's volume, and save the best copy if the recovery is confirmed."""
+        recovery, state, candidates, plan = self._recovery, self._state, self._candidates, list(self._lines)
+        ctx, damage, options = recovery.ctx, recovery.damage, recovery.recover_options
+        store, signing_keys = self._store, self._signing_keys
+        backup_run, examiner = self._backup_run, self._examiner
+        backup_run.snapshots.delete_objects_and_their_data(store.list_leftover_objects(signing_keys))
+        latest_manifest = next(
+            (
+                backup.manifest
+                for backup in store.list_backups(signing_keys)
+                if not catalog.find_problem_code(backup, signing_keys) and not backup.is_data_lost
+            ),
+            None,
+        )
+        try:
+            examined = {ordinal: examiner.snapshot_and_inspect_volume(ordinal) for ordinal in candidates}
+            all_survivors = [examination.survivor for examination in examined.values()]
+            is_chosen_by_user = options.survivor_ordinal is not None
+            best = (
+                all_survivors[0]
+                if is_chosen_by_user
+                else survivors.choose_member_with_most_data(all_survivors, latest_manifest, state.profile)
+            )
+            plan += [
+                *map(survivors.describe_surviving_member, all_survivors),
+                *survivors.format_plan_lines(best, latest_manifest, state.profile),
+                RESTORE_LINE,
+            ]
+            overwritten_ordinals = [ordinal for ordinal in damage.ordinals if ordinal != best.ordinal]
+            plan += recovery.describe_message_loss(state, overwritten_ordinals, shards_can_fail_over=False)
+            result = _log_plan_and_build_result(
+                ctx, plan, "drill", "restore", entries=survivors.summarize_log_indexes(best, latest_manifest)
+            )
+            if ctx.check_mode:
+                return result
+            return {
+                **result,
+                "changed": True,
+                "id": examiner.save_snapshot_as_backup(examined[best.ordinal], damage.ordinals),
+            }
+        finally:
+            backup_run.delete_temporary_objects()
+
+    def _list_surviving_members_to_inspect(self) -> list[int]:
+        """Return the ordinals of the members from whose volumes the cluster could be recovered.
+
+        These are all members that still have a volume, or only the member that the user chose.
+
+        :raises Refused: the member that the user chose has no surviving volume.
+        """
+        surviving_ordinals = self._recovery.damage.surviving_ordinals
+        chosen_ordinal = self._recovery.recover_options.survivor_ordinal
+        if chosen_ordinal is not None and chosen_ordinal not in surviving_ordinals:
+            raise Refused(
+                "ordinal_unknown",
+                f"Cannot recover from member {chosen_ordinal}: it has no surviving volume.",
+                f"Set ``pc_survivor`` to one of the ordinals {surviving_ordinals}.",
+            )
+        return surviving_ordinals if chosen_ordinal is None else [chosen_ordinal]

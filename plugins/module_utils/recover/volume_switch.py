@@ -20,12 +20,12 @@ from ..cluster.managed_broker import find_managed_broker
 from ..cluster.model import Reason
 from ..cluster.names import WHEN_SCALED_IN
 from ..context import ModuleContext
-from ..errors import raise_first, report_changed_on_error, retry_on_conflict
+from ..errors import raise_first, retry_on_conflict
 from ..k8s.client import require_statefulset
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import ClaimRef, get_claim_ref, patch_pv_after_owner_check, reserve_volume_again
 from ..observers import build_health_limits, create_operation_observer
-from ..operation.lock import ClusterLock
+from ..operation.operation import Operation, Plan, run_operation
 from ..operation.pod_termination import wait_until_pods_are_gone
 from ..operation.steps import PVC_KIND
 from ..records.annotations import PvcBinding
@@ -39,15 +39,7 @@ from . import named_volumes, terminating
 
 def switch_to_named_volumes(ctx: ModuleContext, volume_names: t.Sequence[str]) -> list[str]:
     """Switch the volumes, except in check mode. Return the plan, which is empty if nothing is left to do."""
-    if not volume_names:
-        return []
-    with ClusterLock(ctx, "recover"):
-        plan = _VolumeSwitch(ctx, volume_names).describe()
-        if ctx.announce_plan(plan):
-            switch = _VolumeSwitch(ctx, volume_names)  # read again, now that no other operation can run
-            with report_changed_on_error(changed=True):
-                switch.carry_out()
-    return plan
+    return list(run_operation(VolumeSwitch(ctx, volume_names))["plan"]) if volume_names else []
 
 
 def reserve_kept_volume(ctx: ModuleContext, volume_name: str, pvc_name: str) -> None:
@@ -67,11 +59,18 @@ def forget_last_restore(ctx: ModuleContext) -> None:
         ctx.kube.delete(journal)
 
 
-class _VolumeSwitch:
-    """One reading of the cluster's volumes, and the steps that remain."""
+class VolumeSwitch(Operation):
+    """Stops the cluster, and hands its PVC names to the named volumes."""
+
+    name = "recover"
 
     def __init__(self, ctx: ModuleContext, volume_names: t.Sequence[str]) -> None:
-        self._ctx = ctx
+        super().__init__(ctx)
+        self._volume_names = volume_names
+
+    def plan(self) -> Plan:
+        """Read the cluster's volumes, and return the steps that remain."""
+        ctx = self.ctx
         self._statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
         self._sts = sts = views.parse_statefulset(self._statefulset, ctx.profile)
         self._pvcs = {
@@ -85,17 +84,20 @@ class _VolumeSwitch:
         count = data_annotations.infer_member_count(ctx.name, self._statefulset, self._pvcs.values())
         first = ctx.profile.first_ordinal
         self._members = [sts.pvc_name(first + index) for index in range(count or len(recorded))]
-        chosen = named_volumes.select_named_volumes(volume_names, self._volumes, self._members)
+        chosen = self._chosen = named_volumes.select_named_volumes(
+            self._volume_names, self._volumes, self._members
+        )
         named_volumes.check_one_history(chosen, recorded, self._members)
         self._pending = {pvc: each for pvc, each in chosen.items() if self._is_pending(each)}
-        if self._pending:
-            self._check_preconditions(chosen)
+        self.result["plan"] = self._describe()
+        return Plan(bool(self._pending), {})
 
     def _is_pending(self, volume: ClusterVolume) -> bool:
         needs_pvc = bool(self._broker) and volume.pvc not in self._members and volume.pvc not in self._pvcs
         return volume.is_kept or needs_pvc
 
-    def _check_preconditions(self, chosen: t.Container[str]) -> None:
+    def check(self) -> None:
+        """Check that the members can stop and that their PVCs can be replaced, and log the plan."""
         reasons = [
             *(
                 each
@@ -106,15 +108,16 @@ class _VolumeSwitch:
         ]
         if replacement := names.read_unfinished_replacement(self._sts.annotations):
             reasons.append(pvc_findings.build_unfinished_replacement_finding(replacement))
-        reasons += self._check_members(chosen)
+        reasons += self._check_members(self._chosen)
         raise_first([reason.to_error() for reason in reasons])
-        pvc_writes.check_replaceable(self._ctx.kube, self._list_old_pvcs())
+        pvc_writes.check_replaceable(self.ctx.kube, self._list_old_pvcs())
+        self.ctx.progress.log_changes([f"plan: {line}" for line in self.result["plan"]])
 
     def _check_members(self, chosen: t.Container[str]) -> t.Iterator[Reason]:
         """Yield a reason if a pod cannot be stopped, or a member that keeps its volume is not dependable."""
-        ctx = self._ctx
+        ctx = self.ctx
         health = evaluate_health(
-            create_operation_observer(self._ctx).observe(),
+            create_operation_observer(self.ctx).observe(),
             replace(build_health_limits(ctx), min_free_percent=0),
         )
         yield from (reason for reason in health.reasons if reason.code == "node_not_ready")
@@ -136,8 +139,7 @@ class _VolumeSwitch:
         uids = {pvc["metadata"]["uid"] for pvc in self._list_old_pvcs()}
         return [volume for volume in self._volumes.values() if get_claim_ref(volume.raw).uid in uids]
 
-    def describe(self) -> list[str]:
-        """Return the plan."""
+    def _describe(self) -> list[str]:
         if not self._pending:
             return []
         return [
@@ -151,32 +153,34 @@ class _VolumeSwitch:
             *([lifecycle.describe_restart(self._broker.name)] if self._broker else []),
         ]
 
-    def carry_out(self) -> None:
+    def act(self) -> Object:
         """Keep the current volumes, stop the pods, delete the PVCs and reserve the named volumes."""
-        ctx, kube = self._ctx, self._ctx.kube
+        self.changed = True
+        ctx, kube = self.ctx, self.ctx.kube
         for volume in self._list_old_volumes():
             self._patch_volume(volume, build_reclaim_policy_patch("Retain"))
         if self._broker:
-            lifecycle.stop(kube, self._broker, self._ctx.waiter, replaces_data=True)
+            lifecycle.stop(kube, self._broker, self.ctx.waiter, replaces_data=True)
         self._stop_members()
         self._mark_old_volumes()
         forget_last_restore(ctx)
         for pvc in self._list_old_pvcs():
-            self._ctx.waiter.check()
+            self.ctx.waiter.check()
             pvc_writes.delete_pvc(kube, pvc)
         terminating.wait_for_deletions(ctx, self._list_old_pvcs())
         for pvc_name, volume in self._pending.items():
-            self._ctx.waiter.check()
+            self.ctx.waiter.check()
             reserve_kept_volume(ctx, volume.name, pvc_name)
             if self._broker and pvc_name not in self._members:
                 kube.create(plan_pvc_for_volume(ctx, self._broker.name, volume.name))
+        return self.result
 
     def _patch_volume(self, volume: ClusterVolume, patch: Object) -> None:
         is_own_pvc = get_claim_ref(volume.raw).__eq__
-        retry_on_conflict(lambda: patch_pv_after_owner_check(self._ctx.kube, volume.name, patch, is_own_pvc))
+        retry_on_conflict(lambda: patch_pv_after_owner_check(self.ctx.kube, volume.name, patch, is_own_pvc))
 
     def _mark_old_volumes(self) -> None:
-        ctx, volumes = self._ctx, self._list_old_volumes()
+        ctx, volumes = self.ctx, self._list_old_volumes()
         now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(ctx.kube.now()))
         since = next((each.replaced_at for each in volumes if each.replaced_at), now)  # a killed run's time
         for volume in volumes:
@@ -185,7 +189,7 @@ class _VolumeSwitch:
 
     def _stop_members(self) -> None:
         """Scale to zero, and record the named volumes as the members' own in the same write."""
-        ctx, kube = self._ctx, self._ctx.kube
+        ctx, kube = self.ctx, self.ctx.kube
         bindings = {
             pvc: PvcBinding(get_claim_ref(volume.raw).uid, volume.name)
             for pvc, volume in self._pending.items()
@@ -207,4 +211,4 @@ class _VolumeSwitch:
             kube.list_objects("Pod", ctx.namespace).items, self._statefulset
         ).values():
             kube.delete(pod)
-        wait_until_pods_are_gone(kube, self._statefulset, self._ctx.waiter)
+        wait_until_pods_are_gone(kube, self._statefulset, self.ctx.waiter)

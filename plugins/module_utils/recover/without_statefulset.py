@@ -18,6 +18,7 @@ from ..k8s.quantities import parse_quantity
 from ..k8s.storage.volumes import (
     get_claim_ref,
 )
+from ..operation.operation import Operation, Plan
 from ..operation.steps import PV_KIND, PVC_KIND
 from ..server import versions
 from ..server.profiles import PROFILES, Profile
@@ -31,88 +32,112 @@ from .options import RecoverOptions
 from .volume_switch import reserve_kept_volume
 
 
-def prepare_volumes_for_deployment(
-    ctx: ModuleContext, options: RecoverOptions, is_namespace_terminating: bool
-) -> tuple[list[str], bool, str]:
-    """Reserve each volume whose PVC is gone or Terminating for a new PVC with the same name.
+class VolumeReservation(Operation):
+    """Reserves each volume whose PVC is gone or Terminating for a new PVC with the same name.
 
-    The ``deploy`` playbook then creates those PVCs. Return the plan, whether it changes anything, and the
-    size that the new PVCs must not exceed (empty if a PVC still shows the size).
-
-    :raises Refused: too few volumes are left, or it is unclear which volumes belong to the cluster.
+    The ``deploy`` playbook then creates those PVCs. The result's ``size`` is the size that they must not
+    exceed; it is empty if a PVC still shows the size.
     """
-    pvcs = {pvc["metadata"]["name"]: pvc for pvc in ctx.kube.list_objects(PVC_KIND, ctx.namespace).items}
-    member_count = options.replicas or data_annotations.infer_member_count(ctx.name, None, pvcs.values())
-    all_volumes = ctx.kube.list_objects(PV_KIND).items
-    profile = _choose_profile(ctx, options, pvcs.values(), all_volumes)
-    spec = settings.ClusterSpec(
-        ctx.namespace, ctx.name, member_count or settings.DEFAULT_REPLICAS, "", profile
-    )
-    terminating_pvcs = [
-        pvcs.pop(name)
-        for name in spec.pvcs
-        if name in pvcs and (is_namespace_terminating or names.is_terminating(pvcs[name]))
-    ]
-    if terminating_pvcs and not is_namespace_terminating:
-        _raise_if_members_still_run(ctx)
-    # The guard on the broker's PVC also blocks the namespace's deletion.
-    broker_pvcs = filter_broker_pvcs(pvcs.values(), ctx.name) if is_namespace_terminating else []
-    chosen = _read_named_volumes(ctx, options.volumes, spec, pvcs)
-    volumes = select_candidates(
-        spec, pvcs, _predict_volumes_after_deletion(all_volumes, terminating_pvcs), chosen
-    )
-    if terminating_pvcs and not options.replicas and pvcs.keys().isdisjoint(spec.pvcs):
-        _raise_if_member_count_would_be_lost(spec)
-    raise_first(list(_check_leftover_volumes_are_unambiguous(spec, pvcs, volumes, bool(member_count))))
 
-    leftovers = leftover_volumes.find_leftover_volumes(spec, pvcs, volumes)
-    reserved = {name: leftover._replace(awaits_new_pvc=True) for name, leftover in leftovers.items()}
-    bound_pvc_names = {
-        pvc["metadata"]["name"]
-        for pvc in leftover_volumes.list_reusable_pvcs(spec, pvcs, reserved)
-        if pvc["spec"].get("volumeName")
-    }
-    refusals = leftover_volumes.check_leftover_storage(spec, pvcs, reserved)
-    if not bound_pvc_names:
-        message = (
-            f"Cannot recover cluster {ctx.namespace}/{ctx.name}: its StatefulSet and all its volumes are"
-            " gone."
+    name = "recover"
+    uses_lease = False  # the namespace may be gone or Terminating
+
+    def __init__(self, ctx: ModuleContext, options: RecoverOptions, is_namespace_terminating: bool) -> None:
+        super().__init__(ctx)
+        self._options, self._is_namespace_terminating = options, is_namespace_terminating
+
+    def plan(self) -> Plan:
+        """Choose the members' volumes.
+
+        :raises Refused: too few volumes are left, or it is unclear which volumes belong to the cluster.
+        """
+        ctx, options, is_namespace_terminating = self.ctx, self._options, self._is_namespace_terminating
+        pvcs = {pvc["metadata"]["name"]: pvc for pvc in ctx.kube.list_objects(PVC_KIND, ctx.namespace).items}
+        member_count = options.replicas or data_annotations.infer_member_count(ctx.name, None, pvcs.values())
+        all_volumes = ctx.kube.list_objects(PV_KIND).items
+        profile = _choose_profile(ctx, options, pvcs.values(), all_volumes)
+        spec = settings.ClusterSpec(
+            ctx.namespace, ctx.name, member_count or settings.DEFAULT_REPLICAS, "", profile
         )
-        refusals = [Refused("no_survivor", message)]
-    if refusals:
-        raise_first(check_for_unused_volumes(spec, {*pvcs, *leftovers}, all_volumes) or refusals)
-
-    raise_first(check_volumes_belong_together(spec, pvcs, reserved, all_volumes))
-
-    to_reserve = {
-        name: leftover.pv_name for name, leftover in leftovers.items() if not leftover.awaits_new_pvc
-    }
-    to_reserve |= {pvc: volume.name for pvc, volume in chosen.items() if volume.is_kept}
-    size = _find_largest_pvc_size(
-        options.size, volumes, {leftover.pv_name for leftover in leftovers.values()}
-    )
-    plan = ["the StatefulSet no longer exists, so it will be deployed again with the remaining volumes"]
-    terminating_pvcs += broker_pvcs
-    plan += _describe_deletions(ctx.namespace, terminating_pvcs, is_namespace_terminating)
-    plan += [f"PVC {name} gets its PersistentVolume {volume} back" for name, volume in to_reserve.items()]
-    plan += named_volumes.describe_unverified_volumes(chosen)
-    lost_ordinals = tuple(
-        profile.first_ordinal + index for index, name in enumerate(spec.pvcs) if name not in bound_pvc_names
-    )
-    if lost_ordinals and has_message_storage(profile):
-        plan += shard_loss.format_message_loss_lines(
-            shard_loss.MessageLoss(lost_ordinals, unknown=True), ctx.name
+        terminating_pvcs = [
+            pvcs.pop(name)
+            for name in spec.pvcs
+            if name in pvcs and (is_namespace_terminating or names.is_terminating(pvcs[name]))
+        ]
+        if terminating_pvcs and not is_namespace_terminating:
+            _raise_if_members_still_run(ctx)
+        # The guard on the broker's PVC also blocks the namespace's deletion.
+        broker_pvcs = filter_broker_pvcs(pvcs.values(), ctx.name) if is_namespace_terminating else []
+        chosen = _read_named_volumes(ctx, options.volumes, spec, pvcs)
+        volumes = select_candidates(
+            spec, pvcs, _predict_volumes_after_deletion(all_volumes, terminating_pvcs), chosen
         )
-    ctx.progress.log_changes([f"plan: {line}" for line in plan])
+        if terminating_pvcs and not options.replicas and pvcs.keys().isdisjoint(spec.pvcs):
+            _raise_if_member_count_would_be_lost(spec)
+        raise_first(list(_check_leftover_volumes_are_unambiguous(spec, pvcs, volumes, bool(member_count))))
 
-    if terminating_pvcs:
-        terminating.release_terminating_pvcs(ctx, terminating_pvcs)
-    if (terminating_pvcs or is_namespace_terminating) and not ctx.check_mode:
-        with report_changed_on_error(changed=bool(terminating_pvcs)):
-            terminating.wait_for_deletions(ctx, terminating_pvcs)
-    for pvc_name, volume_name in to_reserve.items():
-        reserve_kept_volume(ctx, volume_name, pvc_name)
-    return plan, bool(to_reserve or terminating_pvcs), size if pvcs.keys().isdisjoint(spec.pvcs) else ""
+        leftovers = leftover_volumes.find_leftover_volumes(spec, pvcs, volumes)
+        reserved = {name: leftover._replace(awaits_new_pvc=True) for name, leftover in leftovers.items()}
+        bound_pvc_names = {
+            pvc["metadata"]["name"]
+            for pvc in leftover_volumes.list_reusable_pvcs(spec, pvcs, reserved)
+            if pvc["spec"].get("volumeName")
+        }
+        refusals = leftover_volumes.check_leftover_storage(spec, pvcs, reserved)
+        if not bound_pvc_names:
+            message = (
+                f"Cannot recover cluster {ctx.namespace}/{ctx.name}: its StatefulSet and all its volumes are"
+                " gone."
+            )
+            refusals = [Refused("no_survivor", message)]
+        if refusals:
+            raise_first(check_for_unused_volumes(spec, {*pvcs, *leftovers}, all_volumes) or refusals)
+
+        raise_first(check_volumes_belong_together(spec, pvcs, reserved, all_volumes))
+
+        to_reserve = {
+            name: leftover.pv_name for name, leftover in leftovers.items() if not leftover.awaits_new_pvc
+        }
+        to_reserve |= {pvc: volume.name for pvc, volume in chosen.items() if volume.is_kept}
+        size = _find_largest_pvc_size(
+            options.size, volumes, {leftover.pv_name for leftover in leftovers.values()}
+        )
+        plan = ["the StatefulSet no longer exists, so it will be deployed again with the remaining volumes"]
+        terminating_pvcs += broker_pvcs
+        plan += _describe_deletions(ctx.namespace, terminating_pvcs, is_namespace_terminating)
+        plan += [f"PVC {name} gets its PersistentVolume {volume} back" for name, volume in to_reserve.items()]
+        plan += named_volumes.describe_unverified_volumes(chosen)
+        lost_ordinals = tuple(
+            profile.first_ordinal + index
+            for index, name in enumerate(spec.pvcs)
+            if name not in bound_pvc_names
+        )
+        if lost_ordinals and has_message_storage(profile):
+            plan += shard_loss.format_message_loss_lines(
+                shard_loss.MessageLoss(lost_ordinals, unknown=True), ctx.name
+            )
+        ctx.progress.log_changes([f"plan: {line}" for line in plan])
+
+        self._terminating_pvcs, self._to_reserve = terminating_pvcs, to_reserve
+        self.result = {"plan": plan, "size": size if pvcs.keys().isdisjoint(spec.pvcs) else ""}
+        return Plan(bool(to_reserve or terminating_pvcs or is_namespace_terminating), {})
+
+    def check(self) -> None:
+        """In check mode, send the writes as dry runs."""
+        if self.ctx.check_mode:
+            self.act()
+
+    def act(self) -> Object:
+        """Let the deletions finish, and reserve the volumes."""
+        ctx, pvcs = self.ctx, self._terminating_pvcs
+        if pvcs:
+            terminating.release_terminating_pvcs(ctx, pvcs)
+        if (pvcs or self._is_namespace_terminating) and not ctx.check_mode:
+            with report_changed_on_error(changed=bool(pvcs)):
+                terminating.wait_for_deletions(ctx, pvcs)
+        for pvc_name, volume_name in self._to_reserve.items():
+            reserve_kept_volume(ctx, volume_name, pvc_name)
+        return {**self.result, "changed": bool(self._to_reserve or pvcs)}
 
 
 def _choose_profile(

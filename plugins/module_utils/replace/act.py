@@ -1,16 +1,15 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Does the I/O of a volume replacement: observes the cluster and carries out what ``decide`` chooses."""
+"""Carries out the actions of a volume replacement."""
 
 from __future__ import annotations
 
 import typing as t
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 
 from ..aliases import Object
-from ..cluster import evaluation, members, names, shard_loss, views
-from ..cluster.content import WriteRate
-from ..cluster.model import Member, Observation, Pvc, Reason
+from ..cluster import members, names, shard_loss, views
+from ..cluster.model import Member, Observation, Pvc
 from ..cluster.names import GUARD_FINALIZER, REPLACING_FINALIZER
 from ..cluster.observe import Observer
 from ..cluster.shard_loss import MessageLoss
@@ -20,7 +19,7 @@ from ..copies.job_names import shorten_job_name
 from ..copies.live_clone import choose_nodes_for_new_volume
 from ..copies.snapshot_clone import VolumeCopier
 from ..definition.active_config import has_shard_failover
-from ..errors import Conflict, PcError, Refused, Unreachable, call_or_return_failure, raise_first
+from ..errors import Conflict, PcError, Refused, Unreachable, raise_first
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.storage import locations
 from ..k8s.storage.pvc_deletion import discard_volume_being_provisioned, has_newly_provisioned_volume
@@ -28,9 +27,6 @@ from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
 from ..operation.empty_start import PermitAction
 from ..operation.member_pods import change_permit
-from ..operation.model import Stability
-from ..operation.raft_membership import ignore_unfinished_operation_problems
-from ..operation.reconcile import Iteration, Operation
 from ..records.state_annotations import (
     PHASE_DONE,
     PHASE_HELD,
@@ -41,15 +37,14 @@ from ..records.state_annotations import (
 )
 from ..server import calls, protocol
 from ..volumes.data_annotations_act import try_retain_volumes
-from ..volumes.model import PersistentVolumeView, parse_persistent_volume
-from . import decide, message_shards, seed, steps
+from ..volumes.model import PersistentVolumeView
+from . import decide, message_shards, steps
 from .model import (
     Action,
     AddFinalizer,
     CopyVolume,
     DeleteMemberPvc,
     DiscardCopy,
-    Done,
     JoinRaftGroups,
     LeaveRaftGroups,
     LiftFence,
@@ -58,142 +53,23 @@ from .model import (
     ReplaceState,
     ReserveClonedVolume,
     RetainVolume,
-    RunHistory,
     SaveReplacementRecord,
     StopMember,
 )
-from .progress import LoggedProgress, build_progress_lines
-
-POLL_SECONDS = 0.5
 
 
 @dataclass
-class VolumeReplacement(Operation[ReplaceState]):
-    """The operation that replaces one member's volume. ``ReconcileLoop`` runs it."""
+class ReplacementExecutor:
+    """Sends the API writes and the raft requests of one member's volume replacement."""
 
     kube: Kube
     observer: Observer
     copier: VolumeCopier
     options: ReplaceOptions
-    fill_mode: str = seed.FILL_AUTO
-    write_rate: WriteRate = field(default_factory=WriteRate)  # measured while planning
-    logged_progress: LoggedProgress = field(default_factory=LoggedProgress)
     last_call_error: str = ""  # the leader's rejection of the last request, or the connection error
-    auto_chose_seed: bool | None = None  # the choice made for fill mode ``auto``; None until it is made
     pvc_with_successor: str = ""  # the UID of the old PVC for whose name this run has reserved a new folder
-    final_action_types = (Done,)
-    poll_interval_seconds = POLL_SECONDS
 
-    def observe(self, previous: Iteration[ReplaceState] | None) -> ReplaceState:
-        """Observe the cluster, and keep the timers and counters of the previous iteration."""
-        if previous is None:
-            return self.observe_once(RunHistory(Stability(write_rate=self.write_rate)))
-        state = self.observe_once(previous.state.history, previous.did_write, self.last_call_error)
-        self.last_call_error = ""
-        return state
-
-    def observe_once(
-        self, history: RunHistory, did_write: bool = False, call_error: str = ""
-    ) -> ReplaceState:
-        """Read the cluster, evaluate its health and return the new state.
-
-        This also sets the option that depends on the cluster: whether a volume is copied.
-        """
-        observation = self.observer.observe()
-        health = ignore_unfinished_operation_problems(
-            evaluation.evaluate_health(observation, self.options.health_limits)
-        )
-        member = members.find_member(observation, self.options.ordinal)
-        record = names.parse_replacement_annotation(observation.sts.annotations) if observation.sts else None
-        state = ReplaceState(
-            observation,
-            health,
-            self._read_volume(member.pvc.volume if member and member.pvc else ""),
-            history,
-            self._read_volume(record.seed if record else ""),
-        )
-
-        is_stopped = (
-            member is not None and member.pod is None and message_shards.can_keep_member_stopped(member)
-        )
-        if (
-            member
-            and is_stopped
-            and record
-            and (record.ordinal, record.phase) == (member.ordinal, PHASE_HELD)
-        ):
-            state = replace(
-                state, shard_placement=read_shards_with_offsets(self.observer, observation, [member.id])
-            )
-
-        self.options = replace(self.options, use_seed=self._should_clone_volume(state))
-        return replace(
-            state, history=decide.update_run_history(history, state, self.options, did_write, call_error)
-        )
-
-    def _should_clone_volume(self, state: ReplaceState) -> bool:
-        """Return whether the member should get a clone of a healthy volume instead of an empty volume.
-
-        The answer applies to a replacement that starts now.
-        """
-        target = decide.find_member_to_replace(state, self.options)
-        if target is None:
-            return False
-        choice = seed.should_clone_volume(self.fill_mode, target.membership, state.observation, state.health)
-        if choice is None and self.auto_chose_seed is None:
-            self.auto_chose_seed = self._is_cloning_useful_and_possible(state, target.membership.member)
-        return bool(self.auto_chose_seed if choice is None else choice)
-
-    def _is_cloning_useful_and_possible(self, state: ReplaceState, member: Member) -> bool:
-        if self.observer.profile.identity_files:  # such a server cannot start with another member's data
-            return False
-        if seed.does_cloning_depend_on_data_size(
-            member, state.observation, state.health
-        ) and self._is_data_small(state, member):
-            return False
-
-        return not self.copier.dry_run(state, member)
-
-    def _is_data_small(self, state: ReplaceState, member: Member) -> bool:
-        """Return whether the cluster's records take less than ``LARGE_DATA_BYTES``; False if unknown.
-
-        The size is measured on a member other than ``member``.
-        """
-        observer = self.observer
-        for other in state.observation.members:
-            if other.ordinal != member.ordinal and other.pod and other.raft:
-                record_bytes = calls.measure_record_bytes(
-                    self.kube, observer.namespace, other.pod.name, observer.profile
-                )
-                return record_bytes is not None and record_bytes < seed.LARGE_DATA_BYTES
-        return False
-
-    def _read_volume(self, name: str) -> PersistentVolumeView | Reason | None:
-        """Return a PersistentVolume, None if it does not exist, or the Reason why it cannot be read."""
-        response = call_or_return_failure(Reason, self.kube.get, "PersistentVolume", name) if name else None
-        return parse_persistent_volume(response) if isinstance(response, dict) else response
-
-    def decide(self, state: ReplaceState) -> Action:
-        """Return the next action of the replacement."""
-        return decide.decide_next_replacement_action(state, self.options)
-
-    def format_progress_lines(self, state: ReplaceState, action: Action) -> t.Iterable[str]:
-        """Return progress lines for whatever has changed about the member since the last line."""
-        self.logged_progress, lines = build_progress_lines(self.logged_progress, state, self.options, action)
-        return lines
-
-    def wait_for_next_iteration(self, iteration: Iteration[ReplaceState]) -> Iteration[ReplaceState]:
-        """Block until a pod changes or the poll interval ends. Return immediately after a write."""
-        if not iteration.did_write:
-            self.kube.wait_for_change(
-                "Pod",
-                self.observer.namespace,
-                iteration.state.observation.pods_resource_version,
-                POLL_SECONDS,
-            )
-        return iteration
-
-    def act(self, action: Action, state: ReplaceState) -> bool:
+    def apply(self, action: Action, state: ReplaceState) -> bool:
         """Carry out one write or one request to the raft leader. Return False if the request failed."""
         if _deletes_old_pvc_unconfirmed(action, state) or (
             isinstance(action, (SaveReplacementRecord, DiscardCopy))

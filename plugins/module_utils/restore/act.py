@@ -1,12 +1,11 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Carries out the actions of a restore, and connects the restore to the reconcile loop."""
+"""Carries out the actions of a restore."""
 
 from __future__ import annotations
 
 import contextlib
 import threading
-import time
 import typing as t
 from dataclasses import dataclass, field, replace
 
@@ -16,7 +15,7 @@ from ..cluster import names
 from ..cluster.managed_broker import find_managed_broker
 from ..cluster.scheduling import has_node_in_service
 from ..definition.address_repair import AddressRepair
-from ..errors import Conflict, InvalidObject, PcError, raise_first
+from ..errors import Conflict, InvalidObject, raise_first
 from ..k8s.api_server_peers import ApiServerSource
 from ..k8s.client import Kube
 from ..k8s.openshift import fit_statefulset_to_namespace
@@ -30,22 +29,13 @@ from ..k8s.storage.volumes import patch_pv_after_owner_check
 from ..nodes import spread
 from ..nodes.observe import try_list_nodes
 from ..operation import client_access
-from ..operation.model import StallTracker
-from ..operation.reconcile import Iteration, Operation
-from ..reasons import get_rule
 from ..records.journal import RestoreJournal
 from ..records.manifest import Manifest
 from ..volumes import pvc_writes
-from . import client_isolation, manifest_objects, model, objects, plan, unfinished_update
-from .decide import decide
+from . import client_isolation, manifest_objects, model, objects, unfinished_update
 from .journal import is_member_or_staging_pvc
 from .model import (
-    Action,
-    RestoreEnded,
-    RestoreProgressTracker,
-    RestoreRunOptions,
     RestoreState,
-    update_progress_tracker,
 )
 from .observe import RestoreObserver, read_template_after_update
 from .volume_restorer import VolumeRestorer
@@ -66,7 +56,7 @@ class RestoreExecutor:
     address_repair: AddressRepair
     _journal_lock: threading.Lock = field(default_factory=threading.Lock)
 
-    def act(self, action: model.Action, state: RestoreState) -> bool:
+    def apply(self, action: model.Action, state: RestoreState) -> bool:
         """Carry out one action, and return True if the action wrote to the Kubernetes API.
 
         Return False if the action needs no write, or if the API server rejected the write with a conflict.
@@ -414,81 +404,3 @@ def _merge_highest_log_indexes(
 ) -> dict[str, int]:
     groups = {*recorded, *observed}
     return {group: max(recorded.get(group, 0), observed.get(group, 0)) for group in groups}
-
-
-POLL_INTERVAL_SECONDS = 0.5
-
-
-@dataclass
-class RestoreOperation(Operation[RestoreState]):
-    """Connects a restore to the observe-decide-act loop.
-
-    The loop runs until the restore is finished, is rolled back, or cannot continue.
-    """
-
-    observer: RestoreObserver
-    executor: RestoreExecutor
-    options: RestoreRunOptions
-    rollback_on_failure: bool  # roll back instead of stopping if the restore cannot continue
-    last_logged_action: str = ""  # keeps the same wait from being logged repeatedly
-    final_action_types = (RestoreEnded,)
-    poll_interval_seconds = POLL_INTERVAL_SECONDS
-
-    def observe(self, previous: Iteration[RestoreState] | None) -> RestoreState:
-        """Read the current state of the restore journal and the cluster.
-
-        The state includes the timers from the previous iteration of the loop.
-        """
-        history = RestoreProgressTracker()
-        if previous is not None:
-            history = update_progress_tracker(
-                previous.state.history, previous.state, previous.action, previous.did_write
-            )
-        return self.observer.observe(history)
-
-    def decide(self, state: RestoreState) -> Action:
-        """Return the next action."""
-        return decide(state, self.options)
-
-    def format_progress_lines(self, state: RestoreState, action: Action) -> t.Iterable[str]:
-        """Return the progress line for the action, or no line if there is nothing new to report."""
-        line, self.last_logged_action = plan.format_progress_update(self.last_logged_action, state, action)
-        return [line] if line else []
-
-    def act(self, action: Action, state: RestoreState) -> bool:
-        """Carry out one action, and return whether it wrote to the Kubernetes API.
-
-        A single action can make many API writes, for example when it restores the volumes.
-        """
-        return self.executor.act(action, state)
-
-    def wait_for_next_iteration(self, iteration: Iteration[RestoreState]) -> Iteration[RestoreState]:
-        """Sleep for the poll interval, unless the iteration wrote something."""
-        if not iteration.did_write:
-            time.sleep(POLL_INTERVAL_SECONDS)
-        return iteration
-
-    def start_rollback(self, state: RestoreState, failure: PcError) -> RestoreState | None:
-        """Decide whether a failed restore is rolled back, and if so switch to the rollback.
-
-        The restore is rolled back in two cases:
-
-        - The user set ``on_failure: rollback``.
-        - No member has been stopped yet, and the backup is damaged or the cluster has regained its quorum.
-
-        Return the state from which the rollback starts, or None if the restore stops without a rollback.
-        """
-        journal = state.journal
-        if journal is None or journal.opened or journal.back or self.options.rollback:
-            return None
-
-        if get_rule(failure.reason).control_lost:
-            return None
-        if not (
-            self.rollback_on_failure
-            or (failure.reason in ("data_damaged", "quorum_lives") and not journal.stopped)
-        ):
-            return None
-        self.options = replace(self.options, rollback=True)
-        # The rollback gets a full step timeout of its own.
-        return replace(state, history=replace(state.history, stall=StallTracker()))

@@ -11,6 +11,7 @@ A pod is replaced in one of two ways:
 
 from __future__ import annotations
 
+import math
 import typing as t
 from dataclasses import dataclass, field, replace
 
@@ -172,6 +173,19 @@ def decide_next_upgrade_action(state: UpgradeState, options: UpgradeOptions) -> 
             or action
         )
     return action
+
+
+def decide_action_once_stable(observation: Observation, health: Health, options: UpgradeOptions) -> Action:
+    """Return the next action if the cluster had been in this state for long, with no member catching up."""
+    state = UpgradeState(observation, health, Stability(healthy_seconds=math.inf))
+    return _choose_action_ignoring_stall(state, options)
+
+
+def raise_rest_partition(options: UpgradeOptions, observation: Observation) -> UpgradeOptions:
+    """Return the options with a final partition that covers all members, unless that partition is 0."""
+    if not (options.rest_partition and observation.sts):
+        return options
+    return replace(options, rest_partition=max(options.rest_partition, observation.sts.replicas))
 
 
 def list_pods_to_check(state: UpgradeState, options: UpgradeOptions) -> set[int]:

@@ -15,7 +15,6 @@ from ..cluster.managed_broker import find_managed_broker
 from ..context import ModuleContext
 from ..errors import raise_first
 from ..k8s.objects import replace_pod_template
-from ..operation.lock import ClusterLock
 from ..operation.resize_rules import is_resource_only_change
 from ..server import pod_scripts
 from ..trial.image_check import list_running_images
@@ -71,9 +70,8 @@ def try_image(
             running = list_running_images([broker.pod] if broker.pod else [], name) | running
             seconds = read_stored_seconds(read_members(ctx, must_be_healthy=False))
             protections += list_broker_protections(broker, seconds)
-    with ClusterLock(ctx, "stage"):
-        trial = ImageTrial(ctx, facts, replace_pod_template(statefulset, template), image, running)
-        saved, lines = approve_image(trial, statefulset, protections)
+    trial = ImageTrial(ctx, facts, replace_pod_template(statefulset, template), image, running)
+    saved, lines = approve_image(trial, statefulset, protections)
     # The caller's plan is based on the earlier spec, so its write must still fail after any other edit.
     metadata = statefulset["metadata"] | {"annotations": saved["metadata"].get("annotations", {})}
     return TriedImage({**statefulset, "metadata": metadata}, trial.facts, lines)

@@ -12,8 +12,8 @@ from ..cluster.model import Health, Observation, Reason
 from ..context import ModuleContext
 from ..errors import call_or_return_failure
 from ..operation import receipt, receipts_and_events
+from ..operation.loop import LoopResult
 from ..operation.receipt import Receipt
-from ..operation.reconcile import LoopResult
 from ..operation.restart_costs import read_restart_costs
 from ..operation.write_probe import INTERVAL_SECONDS, WriteProbe
 from ..volumes.data_annotations import build_pvc_annotations_from_members
@@ -25,7 +25,7 @@ from .progress import update_member_restart_records
 
 
 class UpgradeRecorder:
-    """A listener that records a rolling update in a receipt (operation record).
+    """Records a rolling update in a receipt (operation record).
 
     It also runs the write probe, which sends test writes to measure how long writes are blocked.
     """

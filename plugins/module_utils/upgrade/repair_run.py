@@ -10,6 +10,7 @@ from ..aliases import Object
 from ..cluster import views
 from ..cluster.model import Reason
 from ..context import ModuleContext
+from ..operation.operation import Plan, run_operation
 from ..operation.steps import Action, StepState
 from ..operation.stepwise import StepwiseOperation
 from ..wait import describe_wait, poll_until_timeout
@@ -28,23 +29,27 @@ def repair_crashed_members(ctx: ModuleContext, statefulset: Object) -> Object:
     if statefulset.get("status", {}).get("readyReplicas", 0) >= statefulset["spec"].get("replicas", 1):
         return {}
 
-    operation = MemberRepair(ctx, views.hash_pod_template(statefulset["spec"]["template"]))
-    for _attempt in poll_until_timeout(CONTROLLER_TIMEOUT_SECONDS, operation.poll_interval_seconds):
-        describe_wait(f"The controller has not processed the change to StatefulSet {ctx.name} yet.")
-        state = operation.observe(None)
-        if state.sts.generation_observed:
-            return operation.run(state, "") if repair.is_repair_needed(state) else {}
-    return {}  # the rolling update reports a controller that is not running
+    result = run_operation(MemberRepair(ctx, views.hash_pod_template(statefulset["spec"]["template"])))
+    return result if result["changed"] else {}
 
 
 class MemberRepair(StepwiseOperation):
     """The operation that replaces the pods of crashed members, and no other pods."""
 
-    operation_name = "repair"
+    name = "repair"
 
     def __init__(self, ctx: ModuleContext, template_digest: str) -> None:
         super().__init__(ctx)
         self._template_digest = template_digest
+
+    def plan(self) -> Plan:
+        """Return the plan, once the controller has observed the staged template."""
+        for _attempt in poll_until_timeout(CONTROLLER_TIMEOUT_SECONDS, self.poll_interval_seconds):
+            describe_wait(f"The controller has not processed the change to StatefulSet {self.ctx.name} yet.")
+            state = self.initial_state = self.observe(None)
+            if state.sts.generation_observed:
+                return self.plan_steps(state) if repair.is_repair_needed(state) else Plan(False, {})
+        return Plan(False, {})  # the rolling update reports a controller that is not running
 
     def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
         """Return the reasons why the crashed members must not be restarted."""

@@ -12,6 +12,7 @@ from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..errors import end_sentence
 from ..operation import resize_rules
+from ..operation.operation import run_operation
 from ..operation.pod_resize import cancel_resize, explain_why_pods_cannot_resize, request_resize
 from ..operation.pod_specs import REVISION_LABEL
 from ..operation.steps import Action, StepState, WriteAction
@@ -78,10 +79,8 @@ def resize_pods_in_place(ctx: ModuleContext, statefulset: Object) -> Object:
     if not pods or explain_why_pods_cannot_resize(ctx, pods, template):
         return {}
 
-    operation = InPlaceResize(
-        ctx, views.hash_pod_template(template), {pod["metadata"]["uid"] for pod in pods}
-    )
-    return operation.run(operation.observe(None), "")
+    pod_uids = {pod["metadata"]["uid"] for pod in pods}
+    return run_operation(InPlaceResize(ctx, views.hash_pod_template(template), pod_uids))
 
 
 def _list_member_pods(ctx: ModuleContext, statefulset: Object) -> list[Object]:
@@ -93,13 +92,17 @@ def _list_member_pods(ctx: ModuleContext, statefulset: Object) -> list[Object]:
 class InPlaceResize(StepwiseOperation):
     """The operation that changes the CPU and memory of running pods, one at a time, without a restart."""
 
-    operation_name = "resize"
+    name = "resize"
 
     def __init__(self, ctx: ModuleContext, template_digest: str, pod_uids: t.Container[str]) -> None:
         super().__init__(ctx)
         self._template_digest = template_digest
         self._pod_uids = pod_uids
         self._cancel_error = ""
+
+    def observe_initial_state(self) -> StepState:
+        """Observe the cluster once. The loop waits for its health."""
+        return self.observe(None)
 
     def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
         """Return no failed preconditions, because ``pc_stage`` has already checked the new pod template."""
@@ -115,11 +118,11 @@ class InPlaceResize(StepwiseOperation):
             state, self._template_digest, self._pod_uids, self._cancel_error
         )
 
-    def act(self, action: WriteAction, state: StepState) -> bool:
+    def apply(self, action: WriteAction, state: StepState) -> bool:
         """Carry out one write. Return False if the API server does not cancel a resize."""
         if isinstance(action, RevertResize):
             self._cancel_error = cancel_resize(self.ctx, action.pod)
-        return not self._cancel_error and super().act(action, state)
+        return not self._cancel_error and super().apply(action, state)
 
     def apply_write(self, action: WriteAction, state: StepState) -> None:
         """Send the resize request for a ResizePod action. The base class handles all other writes."""

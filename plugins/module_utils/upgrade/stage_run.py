@@ -23,9 +23,9 @@ from ..k8s.client import require_statefulset
 from ..k8s.objects import replace_pod_template
 from ..migrate import stamp
 from ..nodes.placeholders import FitCheck
-from ..operation.lease import check_for_unfinished_restore
-from ..operation.lock import ClusterLock, hold_lease
+from ..operation.lock import raise_if_restore_unfinished
 from ..operation.message_watch import warn_before_stopping
+from ..operation.operation import Operation, Plan, run_operation
 from ..operation.restart_costs import read_restart_costs
 from ..operation.service_removal import forecast_client_stall
 from ..server.pod_scripts import LOG_HOLD, get_scripts
@@ -58,7 +58,8 @@ class Draft(t.NamedTuple):
     config_maps: list[Object]
     rebuilt_config_maps: list[Object]  # those of ``config_maps`` that replace a deleted one
     facts: ImageFacts
-    notes: list[str]
+    notes: list[str]  # for the plan
+    warnings: list[str]
 
 
 def parse_request(ctx: ModuleContext) -> StageRequest:
@@ -83,53 +84,99 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
 
     The template is checked first, and its image is pulled on the members' nodes.
     """
-    request = parse_request(ctx)
-    draft = _draft_template(ctx, request)
-    staged, statefulset = draft.staged, draft.staged.statefulset
-    old_template, new_template = (
-        each["spec"]["template"] for each in (statefulset, staged.patched_statefulset)
-    )
-    observation, health = stage.observe_health_after_transient_problems(
-        ctx, records_installs=not ctx.check_mode
-    )
-    plan = _build_plan(ctx, request.order, observation, health, staged)
-    plan["notes"] += draft.notes
-    if not request.changes.template:  # a deployment has warned
-        ctx.warnings.extend(
-            sizing.format_warnings(sizing.check_members(ctx.profile, staged.patched_statefulset))
+    return run_operation(Staging(ctx))
+
+
+class Staging(Operation):
+    """Writes a new pod template. With ``keep_lease``, the Lease then passes to the next task."""
+
+    name = "stage"
+
+    def __init__(self, ctx: ModuleContext) -> None:
+        super().__init__(ctx)
+        self._request = parse_request(ctx)
+
+    def plan(self) -> Plan:
+        """Render the template, and compare it with the StatefulSet's."""
+        self._draft = _draft_template(self.ctx, self._request)
+        self._is_new = self._draft.staged.changed
+        if self._is_new:
+            return Plan(True, {})
+        self._describe_update()
+        self._fit = _check_staged_template(self.ctx, self._draft, self._observation)
+        lines = self._fit.describe() if self._fit else []
+        self.result["plan"]["notes"] += lines
+        return Plan(bool(self._draft.rebuilt_config_maps or lines), {})
+
+    def check(self) -> None:
+        """Test the image in a trial, check the preconditions, and find a node for each new pod."""
+        ctx = self.ctx
+        if self._is_new:
+            self._draft = _apply_image_trial(ctx, self._request, self._draft)
+            self._describe_update()
+            if self._draft.staged.changed:
+                self._check_new_template()
+            else:  # the only change was a script that the image cannot run
+                self._fit = _check_staged_template(ctx, self._draft, self._observation)
+        if self._fit and not ctx.check_mode:
+            self._fit.carry_out(ctx)
+
+    def _describe_update(self) -> None:
+        """Observe the cluster, and put the changes and the order of the restarts into the result."""
+        ctx, draft, staged = self.ctx, self._draft, self._draft.staged
+        old, new = (each["spec"]["template"] for each in (staged.statefulset, staged.patched_statefulset))
+        self._observation, self._health = stage.observe_health_after_transient_problems(
+            ctx, records_installs=not ctx.check_mode
         )
-    if staged.changed:
-        change = active_config.TemplateChange(
-            ctx.kube, ctx.profile, statefulset, new_template, draft.config_maps
+        plan = _build_plan(ctx, self._request.order, self._observation, self._health, staged)
+        plan["notes"] += draft.notes
+        ctx.warnings.extend(draft.warnings)
+        if not self._request.changes.template:  # a deployment has warned
+            ctx.warnings.extend(
+                sizing.format_warnings(sizing.check_members(ctx.profile, staged.patched_statefulset))
+            )
+        self.result = {
+            "changed": staged.changed or bool(draft.rebuilt_config_maps),
+            "staged": views.hash_pod_template(new),
+            "previous": patches.get_previous_revision(staged.statefulset),
+            "changes": sorted(iter_changed_paths("", old, new)),
+            "plan": plan,
+            "lease_holder": "",
+        }
+
+    def _check_new_template(self) -> None:
+        ctx, request, draft, plan = self.ctx, self._request, self._draft, self.result["plan"]
+        statefulset, template = draft.staged.statefulset, draft.staged.patched_statefulset["spec"]["template"]
+        self._change = active_config.TemplateChange(
+            ctx.kube, ctx.profile, statefulset, template, draft.config_maps
         )
-        raise_first(change.check_raft_group_counts())
-        plan["notes"] += resize_run.describe_resize_plan(ctx, statefulset, new_template)
-        fit = _check_preconditions(ctx, request, draft, observation, health)
-        plan["notes"] += fit.describe()
-        change.open_engine_port(dry_run=True)
+        raise_first(self._change.check_raft_group_counts())
+        plan["notes"] += resize_run.describe_resize_plan(ctx, statefulset, template)
+        self._fit = _check_preconditions(ctx, request, draft, self._observation, self._health)
+        plan["notes"] += self._fit.describe()
+        self._change.open_engine_port(dry_run=True)
         if plan["order"] == "leader_last":
             options = replace(request.options, leader_last=True)
             staged = stage.dry_run_pod_template_patch(ctx.kube, statefulset, draft.template, options)
+            self._draft = draft._replace(staged=staged)
         for line in format_rollout_plan(plan):
-            ctx.progress.log(line)
-        warn_before_stopping(ctx, observation)
-        if not ctx.check_mode:
-            with hold_lease(ctx, "stage"):
-                fit.carry_out(ctx)
-                _pull_image_and_write_template(ctx, request, observation, staged, draft.config_maps, change)
-    else:
-        plan["notes"] += _prepare_to_resume(ctx, request, draft, observation)
-    return {
-        "changed": staged.changed or bool(draft.rebuilt_config_maps),
-        "staged": views.hash_pod_template(new_template),
-        "previous": patches.get_previous_revision(statefulset),
-        "changes": sorted(iter_changed_paths("", old_template, new_template)),
-        "plan": plan,
-    }
+            ctx.log(line)
+        warn_before_stopping(ctx, self._observation)
+
+    def act(self) -> Object:
+        """Pull the image, and write the ConfigMaps and the template."""
+        ctx, request, draft = self.ctx, self._request, self._draft
+        if draft.staged.changed:
+            _pull_image_and_write_template(
+                ctx, request, self._observation, draft.staged, draft.config_maps, self._change
+            )
+        else:
+            stage.apply_config_maps(ctx.kube, draft.rebuilt_config_maps, request.force)
+        return {**self.result, "lease_holder": ctx.lock.hand_over() if ctx.params["keep_lease"] else ""}
 
 
 def _draft_template(ctx: ModuleContext, request: StageRequest) -> Draft:
-    """Build the new pod template, test its image, and leave out the scripts that cannot run."""
+    """Build the new pod template, and dry-run its patch."""
     kube, changes, options = ctx.kube, request.changes, request.options
     statefulset = require_statefulset(kube, ctx.namespace, ctx.name)
     current = statefulset["spec"]["template"]
@@ -154,16 +201,32 @@ def _draft_template(ctx: ModuleContext, request: StageRequest) -> Draft:
         _require_current_layout(ctx, statefulset)
 
     notes = script_setup.remove_if_config_is_unsuitable(ctx.profile, completed, config_maps)
-    statefulset, facts, trial_lines = try_image(ctx, statefulset, completed, options)
-    notes += unusable_scripts.remove_if_unusable(
-        ctx, facts, replace_pod_template(statefulset, completed), current
-    )
-    ctx.warnings.extend(warnings + notes)
     if completed != requested:
         template = completed
         staged = stage.dry_run_pod_template_patch(kube, statefulset, template, options)
-    staged = replace(staged, statefulset=statefulset)
-    return Draft(template, staged, [*config_maps, *rebuilt], rebuilt, facts, [*trial_lines, *notes])
+    facts = ImageFacts.from_statefulset(ctx.profile, statefulset)
+    return Draft(template, staged, [*config_maps, *rebuilt], rebuilt, facts, notes, warnings + notes)
+
+
+def _apply_image_trial(ctx: ModuleContext, request: StageRequest, draft: Draft) -> Draft:
+    """Test the template's image, and return the draft without the scripts that the image cannot run."""
+    staged, template = draft.staged, draft.template
+    drafted = staged.patched_statefulset["spec"]["template"]
+    tested = copy.deepcopy(drafted)
+    statefulset, facts, trial_lines = try_image(ctx, staged.statefulset, tested, request.options)
+    notes = unusable_scripts.remove_if_unusable(
+        ctx, facts, replace_pod_template(statefulset, tested), statefulset["spec"]["template"]
+    )
+    if tested != drafted:
+        template = tested
+        staged = stage.dry_run_pod_template_patch(ctx.kube, statefulset, template, request.options)
+    return draft._replace(
+        template=template,
+        staged=replace(staged, statefulset=statefulset),
+        facts=facts,
+        notes=[*trial_lines, *draft.notes, *notes],
+        warnings=draft.warnings + notes,
+    )
 
 
 def _require_current_layout(ctx: ModuleContext, statefulset: Object) -> None:
@@ -173,7 +236,7 @@ def _require_current_layout(ctx: ModuleContext, statefulset: Object) -> None:
     """
     if not (reasons := stamp.check_layout(statefulset)):
         return
-    raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name))
+    raise_if_restore_unfinished(ctx)
     raise_first(checks.check_no_other_operation(statefulset))
     if not checks.must_repair_first(
         *stage.observe_health_after_transient_problems(ctx, records_installs=False)
@@ -185,7 +248,6 @@ def _check_preconditions(
     ctx: ModuleContext, request: StageRequest, draft: Draft, observation: Observation, health: Health
 ) -> FitCheck:
     """Raise Refused if a precondition fails. Return the check of the nodes, which may need to write."""
-    raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name))
     _raise_if_scaled_manually(ctx, draft.staged.statefulset, observation, health)
     health = adapt_hints_to_cluster(observation, health, ctx.namespace)
     stage.apply_config_maps(ctx.kube, draft.config_maps, request.force, dry_run=True)
@@ -202,26 +264,19 @@ def _check_preconditions(
     return fit
 
 
-def _prepare_to_resume(
-    ctx: ModuleContext, request: StageRequest, draft: Draft, observation: Observation
-) -> list[str]:
-    """Check a template again that members have yet to get, and return notes for the plan.
+def _check_staged_template(ctx: ModuleContext, draft: Draft, observation: Observation) -> FitCheck | None:
+    """Check a template again if members have yet to get it, and return the check of the nodes for them.
 
     A canary update may have staged the template days ago.
     """
     rebuilt, sts = draft.rebuilt_config_maps, observation.sts
     if not rebuilt and not (sts and members.list_outdated_members(observation, sts)):
-        return []
+        return None
     raise_first(stage.check_staged_storage_format(ctx, draft.staged.statefulset))
     errors, fit = stage.check_pods_can_start(ctx, draft.staged, rebuilt)
     raise_first(errors)
-    lines = fit.describe()
     warn_before_stopping(ctx, observation)
-    if not ctx.check_mode:
-        with ClusterLock(ctx, "stage"):
-            fit.carry_out(ctx)
-        stage.apply_config_maps(ctx.kube, rebuilt, request.force)
-    return lines
+    return fit
 
 
 def _build_plan(

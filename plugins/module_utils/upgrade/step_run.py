@@ -4,55 +4,79 @@
 
 from __future__ import annotations
 
-import typing as t
-
+from ..aliases import Object
 from ..broker.findings import add_warning_if_outdated
 from ..cluster.model import Observation
 from ..context import ModuleContext
-from ..errors import BadInput, raise_first, report_changed_on_error
+from ..errors import BadInput, raise_first
 from ..k8s.client import require_statefulset
+from ..operation.operation import Plan, run_operation
 from .repair_run import repair_crashed_members
 from .resize_run import resize_pods_in_place
-from .run import build_upgrade_options, run_rollout, validate_timing_options
+from .run import RollingUpdate, build_upgrade_options, validate_timing_options
 from .stage import check_staged_storage_format
 
 
-def update_requested_members(ctx: ModuleContext) -> dict[str, t.Any]:
-    """Update members to the new pod template, and return the module's result.
+def update_requested_members(ctx: ModuleContext) -> Object:
+    """Update members to the new pod template, and return the module's result."""
+    result = run_operation(MemberUpdate(ctx))
+    return result if ctx.check_mode else add_warning_if_outdated(ctx, result)
 
-    The module option ``to`` sets how many members are updated, for example ``next`` or ``all``.
-    """
-    statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
-    if not ctx.check_mode:
-        validate_timing_options(ctx)
-        raise_first(check_staged_storage_format(ctx, statefulset))
-    repair_result = repair_crashed_members(ctx, statefulset)
-    if repair_result and not ctx.check_mode:
-        statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
-    leader_last = statefulset["spec"].get("updateStrategy", {}).get("type") == "OnDelete"
 
-    def build_options(observation: Observation) -> t.Any:
-        return build_upgrade_options(
-            ctx, leader_last, _resolve_max_updated_members(ctx.params["to"], observation, leader_last)
-        )
+class MemberUpdate(RollingUpdate):
+    """Gives the staged pod template to as many members as the option ``to`` asks for."""
 
-    if ctx.check_mode:
-        preview = run_rollout(ctx, build_options, "rolling", "update")
-        return {**preview, "changed": True, "next_action": "move"} if repair_result else preview
+    name = "update"
+    state_annotation = "rolling"
 
-    with report_changed_on_error(changed=bool(repair_result.get("changed"))):
-        can_resize = ctx.params["in_place"] and ctx.params["to"] == "all"
-        earlier_result = (resize_pods_in_place(ctx, statefulset) if can_resize else {}) or repair_result
-    with report_changed_on_error(changed=bool(earlier_result.get("changed"))):
-        result = run_rollout(ctx, build_options, "rolling", "update")
-    return {
-        **add_warning_if_outdated(ctx, result),
-        **{
-            key: earlier_result[key]
-            for key in ("changed", "receipt_path")
-            if earlier_result and not result[key]
-        },
-    }
+    def __init__(self, ctx: ModuleContext) -> None:
+        super().__init__(ctx)
+        self.inherited_lease = ctx.params["lease_holder"]
+
+    def plan(self) -> Plan:
+        """Return whether a member, the update strategy or the update's state has to change."""
+        ctx = self.ctx
+        self._statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
+        if not ctx.check_mode:
+            validate_timing_options(ctx)
+        observation = self.observer.observe()
+        self._choose_options(observation)
+        return self.plan_remaining_update(observation)
+
+    def _choose_options(self, observation: Observation) -> None:
+        leader_last = self._statefulset["spec"].get("updateStrategy", {}).get("type") == "OnDelete"
+        limit = _resolve_max_updated_members(self.ctx.params["to"], observation, leader_last)
+        self.options = build_upgrade_options(self.ctx, leader_last, limit)
+
+    def check(self) -> None:
+        """Check that the staged image can read the members' data."""
+        if not self.ctx.check_mode:
+            raise_first(check_staged_storage_format(self.ctx, self._statefulset))
+
+    def build_preview(self, plan: Plan) -> Object:
+        """Return the result of a run without writes. Check mode adds the next action."""
+        result = super().build_preview(plan)
+        if not self.ctx.check_mode:
+            return result
+        result |= self.preview_next_action()
+        needs_repair = repair_crashed_members(self.ctx, self._statefulset)
+        return {**result, "changed": True, "next_action": "move"} if needs_repair else result
+
+    def act(self) -> Object:
+        """Repair crashed members, resize pods in place where that is enough, and restart the others."""
+        ctx = self.ctx
+        earlier = repair_crashed_members(ctx, self._statefulset)
+        if earlier:
+            self.changed = True
+            self._statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
+            self._choose_options(self.observer.observe())
+        if ctx.params["in_place"] and ctx.params["to"] == "all":
+            earlier = resize_pods_in_place(ctx, self._statefulset) or earlier
+        if earlier:
+            self.changed |= earlier["changed"]
+            self.recent_observation = None
+        result = super().act()
+        return {**result, "receipt_path": result["receipt_path"] or earlier.get("receipt_path", "")}
 
 
 def _resolve_max_updated_members(to: str, observation: Observation, leader_last: bool) -> int | None:

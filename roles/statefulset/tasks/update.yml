@@ -11,6 +11,7 @@
         template: "{{ statefulset_applied.template }}"
         max_lag: "{{ statefulset_max_lag | default(omit) }}"
         min_free_percent: "{{ statefulset_min_free_percent }}"
+        keep_lease: true  # no other operation may start before the members run the staged template
         # These variables of the upgrade role apply here too, like those of the steps below.
         allow_downgrade: "{{ upgrade_allow_downgrade | default(omit) }}"
         allow_unknown_version: "{{ upgrade_allow_unknown_version | default(omit) }}"
@@ -26,6 +27,7 @@
         upgrade_namespace: "{{ statefulset_namespace }}"
         upgrade_name: "{{ statefulset_name }}"
         upgrade_profile: "{{ statefulset_profile }}"
+        upgrade_lease_holder: "{{ statefulset_staged.lease_holder }}"
         upgrade_stable_seconds: "{{ statefulset_stable_seconds }}"
         upgrade_step_timeout: "{{ statefulset_wait_timeout }}"
         upgrade_wait_patience: "{{ statefulset_wait_patience | default(omit) }}"

@@ -19,6 +19,7 @@
         env: "{{ upgrade_env | default(omit, true) }}"
         # Only a partition keeps evicted pods off the canary's revision.
         order: "{{ 'ordinal' if upgrade_order | robustmq.placement_center.canonical('order') == 'auto' and upgrade_partitioned else upgrade_order }}"
+        keep_lease: true  # no other operation may start before the members run the staged template
         # make reference writes the remaining options of pc_stage.
         namespace: "{{ upgrade_namespace }}"
         name: "{{ upgrade_name }}"
@@ -43,6 +44,8 @@
 
     - name: Update the members
       ansible.builtin.import_tasks: steps.yml
+      vars:
+        upgrade_lease_holder: "{{ upgrade_staged.lease_holder }}"
   always:
     - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:

@@ -7,6 +7,7 @@
     - name: Update the members one at a time
       robustmq.placement_center.pc_partition_step:
         to: "{{ upgrade_canary | robustmq.placement_center.given(false) | ternary('canary', 'all') }}"
+        lease_holder: "{{ upgrade_lease_holder | default(omit) }}"
         # make reference writes the remaining options of pc_partition_step.
         namespace: "{{ upgrade_namespace }}"
         name: "{{ upgrade_name }}"

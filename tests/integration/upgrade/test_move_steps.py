@@ -19,7 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.context 
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import drain
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import restart_run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import drain as drain_run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.moves import node_changes
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_restart
 
@@ -73,9 +73,9 @@ def drain_member(namespace: str, ordinal: int | None, check_mode: bool = False, 
         mock.patch.object(drain, "plan_member_moves", return_value=moves),
         mock.patch.object(drain, "check_drain_preconditions", return_value=[]),
         mock.patch.object(node_changes, "needs_detach", return_value=True),
-        mock.patch.object(restart_run, "_verify_drained_nodes", return_value=[node]),
+        mock.patch.object(drain_run, "_verify_drained_nodes", return_value=[node]),
     ):
-        return restart_run.restart_members(ModuleContext(params | options, check_mode))
+        return drain_run.restart_or_drain(ModuleContext(params | options, check_mode))
 
 
 def read_pod_nodes(cluster: Cluster) -> dict[str, str]:

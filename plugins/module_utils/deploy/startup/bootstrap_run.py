@@ -15,15 +15,21 @@ from ...context import ModuleContext
 from ...definition import render
 from ...definition.preserved_settings import ConfigFiles
 from ...definition.settings import ClusterSpec
-from ...errors import Conflict, PcError, Refused, Unreachable, retry_on_conflict
+from ...errors import Conflict, Refused, Unreachable, retry_on_conflict
 from ...k8s.client import Kube
 from ...observers import build_health_limits, create_observer
+from ...operation import model
 from ...operation.empty_start import PermitAction
+from ...operation.loop import Iteration, LoopOperation, build_stop_error
 from ...operation.member_pods import change_permit
+from ...operation.model import Hold
+from ...operation.operation import Plan
+from ...operation.steps import Done
+from ...reasons import get_rule
 from ...server import calls, protocol
 from ...server.profiles import Profile
-from ...timing import STEP_TIMEOUT_SECONDS, STUCK_TIMEOUT_SPEC
-from ...wait import Clock, StuckDetector, describe_wait_by_reasons, poll_until_timeout, wait_until_stable
+from ...timing import STEP_TIMEOUT_SECONDS, STUCK_TIMEOUT_SPEC, Timing
+from ...wait import StuckDetector, poll_until_timeout
 from . import bootstrap
 from .bootstrap import Action, FinishBootstrap, FinishJoin, Scale, Wait
 
@@ -90,35 +96,23 @@ def _write_split_brain_guard(
 
 
 class BootstrapState(t.NamedTuple):
-    """One bootstrap step: the observed cluster, its health, and the next action.
-
-    ``action`` is None once the bootstrap is over.
-    """
+    """The observed cluster, its health, and the next step. ``step`` is None once the bootstrap is over."""
 
     observation: Observation
     health: Health
-    action: Action | None
+    step: Action | None
+    elapsed_seconds: float
+    is_stuck: bool = False  # a problem that rarely resolves by itself has lasted for the stuck timeout
+    is_join_stalled: bool = False
 
-
-def start_members(ctx: ModuleContext) -> bool:
-    """Continue an unfinished bootstrap to its end; return whether anything was written.
-
-    :raises Refused: a member is stuck, or the timeout has passed. The next run continues from there.
-    """
-    statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
-    if statefulset is None or not names.get_bootstrap_replica_count(statefulset):
-        return False
-    run = BootstrapRunner(ctx, ctx.choose_server_profile(statefulset))
-    try:
-        run.run_to_completion()
-    except PcError as exc:
-        exc.partial_result["changed"] = run.changed
-        raise
-    return run.changed
+    @property
+    def at(self) -> float:
+        """Unix time of the observation."""
+        return self.observation.timestamp
 
 
 def permit_first_start(ctx: ModuleContext) -> None:
-    """Give a new cluster's first pod its permit now, so that the pod need not wait for ``start_members``."""
+    """Give a new cluster's first pod its permit now, so that the pod need not wait for ``Bootstrap``."""
     statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
     if statefulset is None or statefulset["spec"]["replicas"] != 1:
         return
@@ -139,109 +133,131 @@ def permit_first_start(ctx: ModuleContext) -> None:
             return
 
 
-class BootstrapRunner:
-    """The loop that observes the cluster and adds members until the last member is a raft voter.
+class Bootstrap(LoopOperation[BootstrapState]):
+    """Adds members to a new cluster until the last member is a raft voter."""
 
-    The loop does not lock the cluster with the Lease, for two reasons. Other operations do not start while
-    the StatefulSet has the bootstrap annotation. Also, every write to the StatefulSet includes the observed
-    resourceVersion, so it fails after a concurrent change.
-    """
+    name = "deploy"
+    title = "the first start"
+    final_action_types = (Done,)
 
-    def __init__(self, ctx: ModuleContext, profile: Profile) -> None:
-        self._ctx, self._profile = ctx, profile
-        self._observer = create_observer(ctx, profile)
-        self._health_limits = build_health_limits(ctx, profile)
-        self._progress = ctx.progress
+    def __init__(self, ctx: ModuleContext) -> None:
+        super().__init__(ctx)
+        self.options = Timing(
+            step_timeout=ctx.params["wait_timeout"], stuck_timeout=ctx.params["wait_patience"]
+        )
+        self._stuck_timer = StuckDetector[BootstrapState](self.options.stuck_timeout, _get_stuck_reason_code)
+        self._restart_join_stall_timer()
+
+    def _restart_join_stall_timer(self) -> None:
         self._join_stall_timer = StuckDetector[BootstrapState](
             JOIN_STALL_SECONDS, _get_reason_code_if_join_unfinished
         )
-        self._pods_resource_version = ""
-        self.changed = False
 
-    def run_to_completion(self) -> None:
-        """Start members until the bootstrap is finished.
+    def plan(self) -> Plan:
+        """Return whether the StatefulSet has an unfinished bootstrap."""
+        ctx = self.ctx
+        statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
+        if statefulset is None or not names.get_bootstrap_replica_count(statefulset):
+            return Plan(False, {})
+        self._profile = ctx.choose_server_profile(statefulset)
+        self._observer = create_observer(ctx, self._profile)
+        return Plan(True, {})
 
-        :raises Refused: a member is stuck, or the timeout has passed.
+    def act(self) -> Object:
+        """Start members until the bootstrap is finished. A deployment writes no receipt.
+
+        :raises Refused: a member is stuck, or the timeout has passed. The next run continues from there.
         """
-        ctx, params = self._ctx, self._ctx.params
-        is_stuck = StuckDetector[BootstrapState](params["wait_patience"], _get_stuck_reason_code)
-        outcome = wait_until_stable(
-            self._observe_and_act,
-            is_good=lambda state: state.action is None,
-            stable_seconds=0,
-            timeout_seconds=params["wait_timeout"],
-            should_give_up=is_stuck,
-            clock=Clock(
-                pause=lambda seconds: ctx.kube.wait_for_change(
-                    "Pod", ctx.namespace, self._pods_resource_version, seconds
-                )
-            ),
-        )
-        if not outcome.is_stable:
-            raise _build_bootstrap_error(outcome.last_observation, outcome.elapsed_seconds)
+        self._started_at = time.monotonic()
+        outcome = self.run_loop()
+        if isinstance(outcome.action, Hold):
+            reasons = outcome.action.reasons
+            is_aborted = get_rule(reasons[0].code).control_lost
+            raise (
+                build_stop_error(self.title, reasons) if is_aborted else _build_bootstrap_error(outcome.state)
+            )
+        return {}
 
-    def _observe_and_act(self) -> BootstrapState:
-        if self._progress.abandoned:
-            raise Refused("abandoned", "Stopped starting members because ansible-playbook has exited.")
+    def observe(self, previous: Iteration[BootstrapState] | None) -> BootstrapState:
+        """Observe the cluster, and time how long its problems have lasted."""
         observation = self._observer.observe()
-        self._pods_resource_version = observation.pods_resource_version
-        health = evaluation.evaluate_health(observation, self._health_limits)
+        health = evaluation.evaluate_health(observation, build_health_limits(self.ctx, self._profile))
         health = evaluation.remove_health_problems(health, {"bootstrap_unfinished"})
-        self._progress.log_changes(report.format_member_lines(observation, health))
-
         sts = observation.sts
         if sts is None or sts.terminating:
-            raise Refused("set_missing", f"StatefulSet {self._ctx.name} was deleted during its first start.")
+            raise Refused("set_missing", f"StatefulSet {self.ctx.name} was deleted during its first start.")
         target = names.get_bootstrap_replica_count({"metadata": {"annotations": sts.annotations}})
-        state = BootstrapState(
-            observation, health, bootstrap.decide_next_action(observation, health, target) if target else None
+        step = bootstrap.decide_next_action(observation, health, target) if target else None
+        elapsed_seconds = time.monotonic() - self._started_at
+        state = BootstrapState(observation, health, step, elapsed_seconds)
+        return state._replace(
+            is_stuck=self._stuck_timer(state, elapsed_seconds),
+            is_join_stalled=self._join_stall_timer(state, elapsed_seconds),
         )
 
-        describe_wait_by_reasons([state.action.reason] if isinstance(state.action, Wait) else health.reasons)
-        stalled = self._join_stall_timer(state, time.monotonic())
-        with contextlib.suppress(Conflict):  # the next observation reads the new resourceVersion
-            if isinstance(state.action, Scale):
-                self._scale_statefulset(sts, state.action.replicas)
-            elif isinstance(state.action, PermitAction):
-                change_permit(self._ctx.kube, self._ctx.namespace, state.action)
-                self.changed = True
-            elif isinstance(state.action, FinishJoin) and stalled:
-                self._finish_interrupted_join(state.action)
-            elif isinstance(state.action, FinishBootstrap):
-                self._set_split_brain_guard(sts, enabled=False)
-                finished = dict.fromkeys((names.BOOTSTRAP_ANNOTATION, bootstrap.REUSED_PVCS_ANNOTATION))
-                self._patch_statefulset(sts, finished, {})
-                return state._replace(action=None)
-        return state
+    def decide(self, state: BootstrapState) -> t.Any:
+        """Return the next step, or a Hold if a member is stuck or the timeout has passed."""
+        step = state.step
+        if step is None:
+            return Done("")
+        is_late = state.is_stuck or state.elapsed_seconds >= self.options.step_timeout
+        if is_late and not isinstance(step, FinishBootstrap):
+            return Hold.from_reasons(_find_reason_for_delay(state))
+        if isinstance(step, Wait) or (isinstance(step, FinishJoin) and not state.is_join_stalled):
+            return model.Wait((step.reason,))
+        return step
+
+    def report_progress(self, state: BootstrapState, action: t.Any) -> None:
+        """Log the members whose state has changed."""
+        self.ctx.progress.log_changes(report.format_member_lines(state.observation, state.health))
+
+    def apply(self, action: Action, state: BootstrapState) -> bool:
+        """Carry out one step."""
+        sts = t.cast(StatefulSetView, state.observation.sts)
+        if isinstance(action, Scale):
+            self._scale_statefulset(sts, action.replicas)
+        elif isinstance(action, PermitAction):
+            change_permit(self.ctx.kube, self.ctx.namespace, action)
+        elif isinstance(action, FinishJoin):
+            self._finish_interrupted_join(action)
+        else:
+            self._set_split_brain_guard(sts, enabled=False)
+            finished = dict.fromkeys((names.BOOTSTRAP_ANNOTATION, bootstrap.REUSED_PVCS_ANNOTATION))
+            self._patch_statefulset(sts, finished, {})
+        return True
+
+    def wait_for_next_iteration(self, iteration: Iteration[BootstrapState]) -> Iteration[BootstrapState]:
+        """Block until a pod changes or the poll interval ends, unless the bootstrap has just ended."""
+        if not (iteration.did_write and isinstance(iteration.action, FinishBootstrap)):
+            version = iteration.state.observation.pods_resource_version
+            self.ctx.kube.wait_for_change("Pod", self.ctx.namespace, version, self.poll_interval_seconds)
+        return iteration
 
     def _scale_statefulset(self, sts: StatefulSetView, replicas: int) -> None:
         if replicas > 1:
             self._set_split_brain_guard(sts, enabled=True)
         self._patch_statefulset(sts, {}, {"replicas": replicas})
         if replicas < sts.replicas:
-            self._progress.log(
+            self.ctx.log(
                 "no earlier member answers; stopping the newest member so that it does not form a separate"
                 " cluster; it starts again when an earlier member is back"
             )
 
     def _finish_interrupted_join(self, action: FinishJoin) -> None:
-        self._progress.log(
+        self.ctx.log(
             f"the member with raft id {action.member_id} joined only some raft groups; repeating its join"
         )
-        self._join_stall_timer = StuckDetector[BootstrapState](
-            JOIN_STALL_SECONDS, _get_reason_code_if_join_unfinished
-        )
+        self._restart_join_stall_timer()
         call = protocol.build_join_cluster_request(
             self._profile, action.member_id, action.address, range(1, action.member_id)
         )
         with contextlib.suppress(Unreachable):  # the next observation shows the result
             calls.request_membership_change(
-                self._ctx.kube, self._ctx.namespace, action.leader_pod, self._profile, call
+                self.ctx.kube, self.ctx.namespace, action.leader_pod, self._profile, call
             )
-        self.changed = True
 
     def _set_split_brain_guard(self, sts: StatefulSetView, enabled: bool) -> None:
-        ctx = self._ctx
+        ctx = self.ctx
         if bootstrap.supports_split_brain_guard(self._profile, sts.image):
             _write_split_brain_guard(
                 ctx.kube, self._profile, ctx.namespace, ctx.name, sts.config_map, enabled
@@ -252,35 +268,36 @@ class BootstrapRunner:
             "metadata": {"resourceVersion": sts.resource_version, "annotations": annotations},
             "spec": spec,
         }
-        self._ctx.kube.merge_patch("StatefulSet", self._ctx.namespace, self._ctx.name, patch)
-        self.changed = True
+        self.ctx.kube.merge_patch("StatefulSet", self.ctx.namespace, self.ctx.name, patch)
 
 
 def _get_stuck_reason_code(state: BootstrapState) -> str:
     """Return the reason code of a problem that rarely resolves by itself; empty if there is none."""
-    if isinstance(state.action, Wait) and state.action.blocked:
-        return state.action.reason.code
-    if isinstance(state.action, PermitAction):
+    if isinstance(state.step, Wait) and state.step.blocked:
+        return state.step.reason.code
+    if isinstance(state.step, PermitAction):
         return ""
     split_brain_codes = (reason.code for reason in state.health.reasons if reason.code == "split_brain")
     return evaluation.find_persistent_problem_code(state.health) or next(split_brain_codes, "")
 
 
 def _get_reason_code_if_join_unfinished(state: BootstrapState) -> str:
-    return "voter_missing" if isinstance(state.action, FinishJoin) else ""
+    return "voter_missing" if isinstance(state.step, FinishJoin) else ""
 
 
-def _build_bootstrap_error(state: BootstrapState, elapsed_seconds: float) -> Refused:
-    """Return the error for a failed bootstrap, with the same result keys that ``pc_health`` returns."""
-    observation, health, action = state
+def _find_reason_for_delay(state: BootstrapState) -> Reason:
+    """Return the problem that keeps the bootstrap from finishing."""
     wait_reason = Reason("bootstrap_unfinished", "Not all members have started.")
-    if isinstance(action, (Wait, FinishJoin)):
-        wait_reason = action.reason
-    reason = next(
-        (candidate for candidate in health.reasons if candidate.code == _get_stuck_reason_code(state)),
-        wait_reason,
-    )
+    if isinstance(state.step, (Wait, FinishJoin)):
+        wait_reason = state.step.reason
+    stuck_code = _get_stuck_reason_code(state)
+    return next((reason for reason in state.health.reasons if reason.code == stuck_code), wait_reason)
 
+
+def _build_bootstrap_error(state: BootstrapState) -> Refused:
+    """Return the error for a failed bootstrap, with the same result keys that ``pc_health`` returns."""
+    observation, health, elapsed_seconds = state.observation, state.health, state.elapsed_seconds
+    reason = _find_reason_for_delay(state)
     hint = reason.format_hint()
     if reason.code in ("join_blocked", "split_brain"):
         hint = START_OVER_HINT

@@ -13,42 +13,66 @@ from ...broker.storage import volume
 from ...cluster import node_search, scheduling
 from ...cluster.managed_broker import Broker, find_managed_broker, read_pvc
 from ...context import ModuleContext
-from ...errors import Refused, report_changed_on_error
+from ...errors import Refused
 from ...nodes.drain import can_return_to_node
-from ...operation.lock import hold_lease
+from ...operation.operation import Operation, Plan
 from .move_preparation import pull_on_destinations
 
 
-def move_broker(ctx: ModuleContext, node_names: list[str], result: Object) -> Object:
-    """Return a drain's result, with the broker's move added. A broker that cannot move gets a warning."""
-    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
-    if broker is None or broker.pod is None or broker.pod["spec"].get("nodeName") not in node_names:
-        return result
-    name, node = broker.pod["metadata"]["name"], broker.pod["spec"]["nodeName"]
-    try:
-        destinations = _check_move(ctx, broker, broker.pod, node_names)
-    except Refused as error:
-        ctx.warnings.append(f"{error.reason}: Broker pod {name} stays on node {node}. {error.full_message}")
-        return result
-    line = f"plan: {name} leaves node {node}, which disconnects all MQTT clients"
-    ctx.progress.log(line)
-    seconds = None
-    if not ctx.check_mode:
-        with report_changed_on_error(changed=True), hold_lease(ctx, "drain"):
-            members, image = read_members(ctx, must_be_healthy=False), broker.container["image"]
-            pull_on_destinations(ctx, members.statefulset, image, destinations, ctx.warnings.append)
-            started_at = time.monotonic()
-            lifecycle.replace_pod(ctx, members, broker)
-            seconds = round(time.monotonic() - started_at, 1)
-        line = f"{name} has left node {node}. MQTT clients were disconnected for {seconds:.0f} s."
-    if result.get("reason") == "node_without_member":
-        result = {**result, "msg": f"No member runs on {', '.join(node_names)}."}
-    return {
-        **result,
-        "changed": True,
-        "broker_outage_seconds": seconds,
-        "summary": f"{result['summary']}; {line}",
-    }
+class BrokerMove(Operation):
+    """Restarts the broker if it runs on a drained node. A broker that cannot move gets a warning."""
+
+    name = "drain"
+
+    def __init__(self, ctx: ModuleContext, node_names: list[str], result: Object) -> None:
+        """:param result: the result of the members' drain, to which this operation adds."""
+        super().__init__(ctx)
+        self._node_names = node_names
+        self.result = result
+
+    def plan(self) -> Plan:
+        """Return whether the broker has to move, and can."""
+        ctx = self.ctx
+        broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+        if broker is None or broker.pod is None or broker.pod["spec"].get("nodeName") not in self._node_names:
+            return Plan(False, {})
+        self._broker = broker
+        name, node = self._pod_name, self._node = (
+            broker.pod["metadata"]["name"],
+            broker.pod["spec"]["nodeName"],
+        )
+        try:
+            self._destinations = _check_move(ctx, broker, broker.pod, self._node_names)
+        except Refused as error:
+            ctx.warnings.append(
+                f"{error.reason}: Broker pod {name} stays on node {node}. {error.full_message}"
+            )
+            return Plan(False, {})
+        line = f"plan: {name} leaves node {node}, which disconnects all MQTT clients"
+        ctx.progress.log_changes([line])
+        return Plan(True, self._build_result(line, None))
+
+    def act(self) -> Object:
+        """Pull the image on the destinations, and replace the broker's pod."""
+        ctx, broker = self.ctx, self._broker
+        self.changed = True
+        members, image = read_members(ctx, must_be_healthy=False), broker.container["image"]
+        pull_on_destinations(ctx, members.statefulset, image, self._destinations, ctx.warnings.append)
+        started_at = time.monotonic()
+        lifecycle.replace_pod(ctx, members, broker)
+        seconds = round(time.monotonic() - started_at, 1)
+        line = (
+            f"{self._pod_name} has left node {self._node}."
+            f" MQTT clients were disconnected for {seconds:.0f} s."
+        )
+        return self._build_result(line, seconds)
+
+    def _build_result(self, line: str, outage_seconds: float | None) -> Object:
+        result = self.result
+        if result.get("reason") == "node_without_member":
+            result = {**result, "msg": f"No member runs on {', '.join(self._node_names)}."}
+        summary = f"{result['summary']}; {line}"
+        return {**result, "changed": True, "broker_outage_seconds": outage_seconds, "summary": summary}
 
 
 def _check_move(ctx: ModuleContext, broker: Broker, pod: Object, node_names: list[str]) -> list[str]:

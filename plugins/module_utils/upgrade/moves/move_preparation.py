@@ -77,7 +77,6 @@ class MovePreparation:
         serving_ordinals = {member.ordinal for member in outdated if members.is_serving(member)}
         pending_moves = [move for move in moves if move.ordinal in serving_ordinals]
         if pending_moves and may_prepare:
-            self._ctx.take_lease()
             costs = self.prepare_moves(statefulset, layout, pending_moves)
         else:
             costs = self._estimate_costs(layout, moves)

@@ -30,10 +30,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.clie
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.stepwise import (
     StepwiseOperation,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.act import VolumeReplacement
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
     SaveReplacementRecord,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.run import VolumeReplacement
 
 from tests.integration.support.cluster import COLLECTION, NAME, Cluster, Object, kubectl
 
@@ -98,8 +98,8 @@ def kill_self(point: str) -> None:
 def kill_after_new_write(kill_points: t.Container[str], kinds: t.Container[str] = ()) -> t.Iterator[None]:
     """Kill this process with SIGKILL once the API server accepts a write that is not in ``kill_points``."""
     original_act, original_step, original_request = (
-        VolumeReplacement.act,
-        StepwiseOperation.act,
+        VolumeReplacement.apply,
+        StepwiseOperation.apply,
         Kube._request_json,
     )
     current_action = [""]
@@ -141,8 +141,8 @@ def kill_after_new_write(kill_points: t.Container[str], kinds: t.Container[str] 
         return response
 
     with (
-        mock.patch.object(VolumeReplacement, "act", patched_act),
-        mock.patch.object(StepwiseOperation, "act", patched_step),
+        mock.patch.object(VolumeReplacement, "apply", patched_act),
+        mock.patch.object(StepwiseOperation, "apply", patched_step),
         mock.patch.object(Kube, "_request_json", patched_request),
     ):
         yield

@@ -14,7 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.runner import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.loop import (
     build_stop_error,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (

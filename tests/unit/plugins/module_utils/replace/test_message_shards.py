@@ -79,12 +79,12 @@ def test_replacement_waits_for_the_shard_handover_and_continues_without_it_only_
 
 def test_pvc_is_not_deleted_if_a_message_arrives_after_the_replacement_started() -> None:
     kube = mock.Mock()
-    replacement = act.VolumeReplacement(kube, mock.Mock(), mock.Mock(), REPLACE_OPTIONS)
+    replacement = act.ReplacementExecutor(kube, mock.Mock(), mock.Mock(), REPLACE_OPTIONS)
     with (
         mock.patch.object(act, "find_message_loss", return_value=MessageLoss((1,), ("new",))),
         pytest.raises(Refused) as raised,
     ):
-        replacement.act(
+        replacement.apply(
             DeleteMemberPvc(OLD_PVC), build_state(observe_cluster(record=build_record(PHASE_HELD)))
         )
     assert raised.value.reason == "messages_at_risk" and not kube.mock_calls

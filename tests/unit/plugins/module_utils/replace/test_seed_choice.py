@@ -29,8 +29,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.records.
     PHASE_RELEASED,
     ReplacementRecord,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import act, seed
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.act import VolumeReplacement
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import seed
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.checks import (
     build_replacement_plan,
     check_preconditions,
@@ -45,12 +44,16 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
     RunHistory,
     SaveReplacementRecord,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.run import VolumeReplacement
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import calls
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
     DEFAULT_SNAPSHOT_BEHAVIOR,
     PROFILES,
     SNAPSHOT_KEEPS_DELETED,
     RaftSnapshotBehavior,
 )
+
+from tests.support.contexts import build_context
 
 from .test_decide import STATEFULSET
 from .test_seed import EMPTY_SNAPSHOTS, SEED_OPTIONS, EmptySnapshotWorld, build_world
@@ -127,7 +130,7 @@ def test_member_joins_with_an_empty_volume_if_a_copy_is_impossible_or_not_worthw
     data_bytes: int | None,
     copied: bool,
 ) -> None:
-    monkeypatch.setattr(act.calls, "measure_record_bytes", lambda *_args: data_bytes)
+    monkeypatch.setattr(calls, "measure_record_bytes", lambda *_args: data_bytes)
     state = evaluate_state(
         replace(override_raft_views(build_world().observe(), purged=4000), snapshot_behavior=KEEPS_DELETED)
     )
@@ -137,9 +140,10 @@ def test_member_joins_with_an_empty_volume_if_a_copy_is_impossible_or_not_worthw
         dry_run_ordinals.append(m.ordinal)
         return refusals
 
-    observer = SimpleNamespace(profile=PROFILES[profile], namespace="n")
-    parts = (None, observer, SimpleNamespace(dry_run=dry_run), SEED_OPTIONS)
-    replacement = VolumeReplacement(*t.cast(t.Any, parts))
+    ctx = build_context()
+    vars(ctx)["profile"] = PROFILES[profile]
+    replacement = VolumeReplacement(ctx, SEED_OPTIONS, seed.FILL_AUTO)
+    replacement._executor = t.cast(t.Any, SimpleNamespace(copier=SimpleNamespace(dry_run=dry_run)))
     assert [replacement._should_clone_volume(state), replacement._should_clone_volume(state)] == [
         copied,
         copied,

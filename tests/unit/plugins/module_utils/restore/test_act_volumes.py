@@ -61,7 +61,7 @@ def delete_restored_volume(kube: FakeKube) -> None:
     state = SimpleNamespace(journal=JOURNAL, volumes={"pv-1": parse_persistent_volume(kube.live)})
     unused = t.cast(t.Any, None)
     executor = RestoreExecutor(t.cast(Kube, kube), unused, unused, JOURNAL, (), {}, unused)
-    executor.act(model.DeleteRestoredVolume("pv-1"), t.cast(t.Any, state))
+    executor.apply(model.DeleteRestoredVolume("pv-1"), t.cast(t.Any, state))
 
 
 OWN_PVCS = [("ns", "data-pc-0"), ("ns", f"pc-b-{ID}-r2")]

@@ -19,20 +19,22 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.loop import Iteration
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
     Stability,
     Wait,
     update_stability,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.reconcile import Iteration
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import act
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import act, restart_watch
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import (
     RaisePartition,
     ReplacePod,
     RestoreStrategy,
     UpgradeState,
 )
+
+from tests.support.contexts import build_context
 
 from .test_decide import CRASHING, UNREADY, UPGRADE_OPTIONS, observe_rollout
 
@@ -100,19 +102,11 @@ def follow_restart(states: dict[int, Observation]) -> tuple[ScriptedCluster, Sta
     """Follow the restart of member 2 until the next full observation is due."""
     cluster: t.Any = ScriptedCluster(states)
     observer = ScriptedObserver(cluster, "ns", "pc", PROFILES["contract"])
-    update = act.RollingUpdate(
-        cluster,
-        observer,
-        HealthLimits(),
-        UPGRADE_OPTIONS,
-        mock.Mock(),
-        mock.Mock(),
-        mock.Mock(abandoned=False),
-    )
+    watch = restart_watch.RestartWatch(build_context(cluster), observer, HealthLimits(), mock.Mock())
     health = evaluate_health(states[0], HealthLimits())
     state = UpgradeState(states[0], health, update_stability(Stability(), states[0], health))
-    with mock.patch.object(act, "time", cluster):
-        return cluster, update.wait_for_next_iteration(Iteration(state, Wait(()), False)).state.stability
+    with mock.patch.object(restart_watch, "time", cluster):
+        return cluster, watch.wait(Iteration(state, Wait(()), False), UPGRADE_OPTIONS).state.stability
 
 
 @pytest.mark.parametrize(
@@ -129,9 +123,8 @@ def test_each_upgrade_action_patches_the_statefulset_first_with_its_version_as_a
     action: ReplacePod | RaisePartition | RestoreStrategy,
 ) -> None:
     kube, observation = mock.Mock(), observe_rollout("aaa", spec=NEW_VERSION)
-    observer = ScriptedObserver(kube, "ns", "pc", PROFILES["contract"])
-    update = act.RollingUpdate(kube, observer, HealthLimits(), UPGRADE_OPTIONS, *[mock.Mock()] * 3)
-    update.act(action, UpgradeState(observation, evaluate_health(observation, HealthLimits()), Stability()))
+    assert observation.sts
+    act.UpdateExecutor(build_context(kube), mock.Mock(), "rolling").apply(action, observation.sts)
     assert kube.method_calls[0] == mock.call.merge_patch("StatefulSet", "ns", "pc", mock.ANY)
     assert [call.args[3]["metadata"]["resourceVersion"] for call in kube.merge_patch.call_args_list] == ["8"]
 
@@ -139,7 +132,7 @@ def test_each_upgrade_action_patches_the_statefulset_first_with_its_version_as_a
 def test_polling_an_unchanged_restarting_member_takes_two_api_requests() -> None:
     cluster, _stability = follow_restart({0: observe_rollout("aab", 2, m2=LAGGING)})
     assert cluster.requests == ["StatefulSet", "pc-2"] * 18
-    assert cluster.seconds == pytest.approx(act.FULL_OBSERVATION_SECONDS, abs=0.2)
+    assert cluster.seconds == pytest.approx(restart_watch.FULL_OBSERVATION_SECONDS, abs=0.2)
 
 
 def test_upgrade_watches_instead_of_polling_a_restarted_member_that_has_caught_up_with_the_leader() -> None:

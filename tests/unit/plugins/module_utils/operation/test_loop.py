@@ -18,16 +18,16 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
     PcError,
     Unreachable,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import reconcile
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import loop
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.loop import (
+    Iteration,
+    LoopOperation,
+    ReconcileLoop,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
     Hold,
     Wait,
     update_condition_duration_seconds,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.reconcile import (
-    Iteration,
-    Operation,
-    ReconcileLoop,
 )
 
 from tests.support.contexts import build_context
@@ -63,10 +63,7 @@ class FakeLease:
     """A Lease that another run may hold."""
 
     def __init__(self, held: bool = True, lost: str = "") -> None:
-        self.is_held, self.loss_description, self.take_count = held, lost, 0
-
-    def take(self) -> None:
-        self.take_count += 1
+        self.is_held, self.loss_description = held, lost
 
 
 @dataclass(frozen=True)
@@ -77,7 +74,7 @@ class FakeOptions:
 
 
 @dataclass
-class ScriptedOperation(Operation[State]):
+class ScriptedOperation(LoopOperation[State]):
     """An operation that takes its actions from a list, and then returns Done."""
 
     actions: list[t.Any]
@@ -89,6 +86,9 @@ class ScriptedOperation(Operation[State]):
     final_action_types = (Done,)
     poll_interval_seconds = 0.0
     options = FakeOptions()
+
+    def plan(self) -> t.Any:
+        raise NotImplementedError
 
     def observe(self, previous: Iteration[State] | None) -> State:
         if previous is not None and self.failing_observations > 0:
@@ -102,10 +102,10 @@ class ScriptedOperation(Operation[State]):
     def decide(self, state: State) -> t.Any:
         return self.actions.pop(0) if self.actions else Done()
 
-    def format_progress_lines(self, state: State, action: t.Any) -> t.Iterable[str]:
-        return [type(action).__name__]
+    def report_progress(self, state: State, action: t.Any) -> None:
+        self.ctx.log(f"{type(action).__name__} after {self.act_count} writes")
 
-    def act(self, action: t.Any, state: State) -> bool:
+    def apply(self, action: t.Any, state: State) -> bool:
         self.act_count += 1
         if action.failure:
             raise action.failure
@@ -133,18 +133,16 @@ class FakeProgress:
         self.lines.append(line)
 
 
-def build_loop(
-    operation: ScriptedOperation, lease: t.Any, progress: FakeProgress, listeners: t.Sequence[t.Any] = ()
-) -> ReconcileLoop[State]:
-    ctx = build_context()
+def build_loop(operation: ScriptedOperation, lease: t.Any, progress: FakeProgress) -> ReconcileLoop[State]:
+    ctx = operation.ctx = build_context()
     ctx.locks.append(lease)
     vars(ctx)["progress"] = progress
-    return ReconcileLoop(operation, ctx, listeners)
+    return ReconcileLoop(operation)
 
 
 def run_loop(
     operation: ScriptedOperation, lease: FakeLease | None = None, progress: FakeProgress | None = None
-) -> tuple[reconcile.LoopResult[State], list[str]]:
+) -> tuple[loop.LoopResult[State], list[str]]:
     progress = progress or FakeProgress()
     return build_loop(operation, lease or FakeLease(), progress).run(), progress.lines
 
@@ -205,22 +203,6 @@ def test_finished_operation_succeeds_even_when_the_lease_is_lost() -> None:
     assert run_loop(ScriptedOperation([]), FakeLease(lost="another"))[0].action == Done()
 
 
-def test_loop_does_not_take_the_lease_while_it_only_waits() -> None:
-    lease = FakeLease()
-    run_loop(ScriptedOperation([WAIT, WAIT]), lease)
-    assert lease.take_count == 0
-
-
-def test_reconcile_loop_observes_the_cluster_again_before_writing_after_a_long_wait_for_the_lease(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    times = iter([0.0, 5.0, 5.0, 6.0, 6.1, 7.0])
-    monkeypatch.setattr(reconcile.time, "monotonic", lambda: next(times))
-    operation = ScriptedOperation([Write(), Write()])
-    result, lines = run_loop(operation)
-    assert (operation.act_count, result.write_count, lines) == (1, 1, ["Write", "Done"])
-
-
 def test_loop_waits_out_an_api_outage_and_keeps_its_state() -> None:
     operation = ScriptedOperation([Write()], failing_observations=3)
     result, lines = run_loop(operation)
@@ -234,11 +216,11 @@ def test_duration_of_a_long_write_does_not_count_toward_the_api_outage_timeout(
         options = FakeOptions(step_timeout=60.0)
         now = 0.0
 
-        def act(self, action: t.Any, state: State) -> bool:
+        def apply(self, action: t.Any, state: State) -> bool:
             SlowOperation.now += 3600.0
-            return super().act(action, state)
+            return super().apply(action, state)
 
-    monkeypatch.setattr(reconcile.time, "monotonic", lambda: SlowOperation.now)
+    monkeypatch.setattr(loop.time, "monotonic", lambda: SlowOperation.now)
     assert run_loop(SlowOperation([Write()], failing_observations=1))[0].write_count == 1
 
 
@@ -253,10 +235,10 @@ def test_reconcile_loop_fails_without_a_retry_if_the_api_is_unreachable_at_the_f
 
 def test_reconcile_loop_raises_the_error_of_a_failed_write_if_the_operation_cannot_roll_back() -> None:
     operation = ScriptedOperation([Write(), Write(Forbidden("no"))])
-    loop = build_loop(operation, FakeLease(), FakeProgress())
+    run = build_loop(operation, FakeLease(), FakeProgress())
     with pytest.raises(Forbidden):
-        loop.run()
-    assert loop.write_count == 1, "the write count must survive the failure"
+        run.run()
+    assert run.write_count == 1, "the write count must survive the failure"
 
 
 @pytest.mark.parametrize("failing", [Write(Forbidden("no")), HOLD], ids=["a failure", "a hold"])
@@ -270,17 +252,9 @@ def test_reconcile_loop_rolls_back_after_a_failed_write_or_a_safety_stop_if_the_
     )
 
 
-def test_reconcile_loop_notifies_its_watchers_in_every_iteration_before_it_writes() -> None:
-    class Watcher:
-        def __init__(self) -> None:
-            self.iterations_seen: list[tuple[str, int]] = []
-
-        def on_iteration(self, state: State, action: t.Any) -> None:
-            self.iterations_seen.append((type(action).__name__, operation.act_count))
-
-    operation, watcher = ScriptedOperation([Write(), WAIT]), Watcher()
-    build_loop(operation, FakeLease(), FakeProgress(), [watcher]).run()
-    assert watcher.iterations_seen == [("Write", 0), ("Wait", 1), ("Done", 1)]
+def test_loop_reports_its_progress_in_every_iteration_before_it_writes() -> None:
+    _result, lines = run_loop(ScriptedOperation([Write(), WAIT]))
+    assert lines == ["Write after 0 writes", "Wait after 1 writes", "Done after 1 writes"]
 
 
 def test_reconcile_loop_fails_instead_of_retrying_if_an_api_outage_interrupts_a_half_done_write() -> None:
@@ -295,15 +269,15 @@ class TickingOperation(ScriptedOperation):
 
     now = 0.0
 
-    def act(self, action: t.Any, state: State) -> bool:
+    def apply(self, action: t.Any, state: State) -> bool:
         TickingOperation.now += 1.0
-        return super().act(action, state)
+        return super().apply(action, state)
 
 
 def test_failing_webhook_is_logged_once_and_raised_after_the_retry_limit(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(reconcile.time, "monotonic", lambda: TickingOperation.now)
+    monkeypatch.setattr(loop.time, "monotonic", lambda: TickingOperation.now)
     message = 'failed calling webhook "w": connection refused'
     progress = FakeProgress()
     with pytest.raises(ApiServerFailing, match="webhook"):
