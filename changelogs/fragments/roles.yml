@@ -5,7 +5,7 @@ breaking_changes:
   - >-
     Four files in ``docs/permissions`` replace the 28 files of RBAC roles. Each includes the one before it: ``observer.yml``, ``backup.yml``, ``operator.yml``
     and ``admin.yml``. Apply and bind one of them for each account, and delete the earlier roles; the page "Upgrade the collection" has a table. The Jobs that
-    ``schedule`` created keep working, and so does an account that only runs ``status`` or ``backup``.
+    ``schedule`` created keep working, and so does an account that only runs ``status``, ``backup`` or ``drill``.
   - >-
     Every playbook that can change the cluster checks its account's permissions first, also in check mode. It fails with ``forbidden``, and names every missing
     permission and the file that grants it. A missing permission no longer makes a playbook skip a step.

@@ -16,6 +16,15 @@ description:
     manifest. Changes nothing.
   - If O(repository) is set, a temporary Job also reads the manifests in that restic repository. Use this to
     find the backups of a cluster that no longer exists.
+options:
+  read_key_secret:
+    description:
+      - Whether to read the signing key from its Secret if O(signing_key_file) is not set.
+      - With V(false) and no key file, the account needs no access to Secrets. The signatures are then not
+        checked, so a forged backup counts as usable.
+    type: bool
+    default: true
+    version_added: "0.7.0"
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -75,6 +84,10 @@ backups:
     proven:
       description: When a cluster was restored from this backup. Empty if that never happened.
       type: str
+    signature_checked:
+      description: Whether a signing key was available.
+      type: bool
+      version_added: "0.7.0"
     key: {description: ID of the key that signed the backup; see RV(signing_keys)., type: str}
 newest:
   description: The newest usable backup, in the same format as RV(backups). Empty if there is none.
@@ -109,7 +122,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.m
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
-SPEC = {**MOVER_SPEC, **OBJECT_DEFAULTS_SPEC}
+SPEC = {
+    **MOVER_SPEC,
+    **OBJECT_DEFAULTS_SPEC,
+    "read_key_secret": {"type": "bool", "default": True, "no_log": False},
+}
 
 
 def main() -> None:

@@ -247,7 +247,6 @@ def test_messages_outside_the_hint_table_name_a_deleting_or_reverting_command_on
     assert [path for path in paths if path != "reason_hints.py"] == [
         "definition/leftover_volumes.py",  # start without the earlier volumes
         "deploy/startup/bootstrap_run.py",  # the first start never finished
-        "destroy/destroy.py",  # a warning, which offers no command
         "restore/volume_restorer.py",  # no member has stopped yet
         "restore/volume_restorer.py",
         "server/versions.py",  # a downgrade

@@ -943,6 +943,8 @@ variables:
       differences:
         - roles: [broker]
           version_added: 0.5.0
+        - roles: [report]
+          description: File with the key that signed the backups. Without it, the report does not check their signatures.
         - roles: [backup, drill]
           type: str
           description: File with the key that signs backup manifests. By default, the key is in the Secret C(NAME-backup-key).

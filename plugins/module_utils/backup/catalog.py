@@ -13,7 +13,8 @@ from ..cluster.model import Reason
 from ..compat import UTC
 from ..errors import Refused
 from ..reasons import get_rule
-from ..records.signed_manifest import SigningKeys, read_restore_test_time
+from ..records.signed_manifest import RestoreTestRecord, SigningKeys, read_restore_test_time
+from ..untrusted import try_parse_record
 from . import lineage
 from .key_files import LegacyKey
 from .manifests import StoredBackup
@@ -112,12 +113,15 @@ def parse_timestamp(text: str) -> datetime:
 MIN_VERIFIED_LEVEL = 1  # a backup is valid once every file was read back from storage
 
 
-def find_problem_code(backup: StoredBackup, signing_keys: SigningKeys | None) -> str:
-    """Return the reason code that makes a backup invalid, or an empty string if the backup is valid."""
+def find_problem_code(backup: StoredBackup, signing_keys: SigningKeys | None, needs_key: bool = True) -> str:
+    """Return the reason code that makes a backup invalid, or an empty string if the backup is valid.
+
+    :param needs_key: False to judge the backup as if its signature were valid when there is no key.
+    """
     if not backup.is_finished and backup.stored.is_intact:
         return "backup_unfinished"
     problem_code = backup.stored.find_problem(signing_keys)
-    if problem_code:
+    if problem_code and (needs_key or problem_code != "signature_unknown"):
         return problem_code
     if backup.manifest.level < MIN_VERIFIED_LEVEL:
         return "backup_unverified"
@@ -129,16 +133,31 @@ def is_finished_and_signed(backup: StoredBackup, signing_keys: SigningKeys | Non
     return backup.is_finished and not backup.stored.find_problem(signing_keys)
 
 
-def build_backup_row(backup: StoredBackup, signing_keys: SigningKeys | None, now: float) -> Object:
+def get_restore_test_time(
+    backup: StoredBackup, signing_keys: SigningKeys | None, needs_key: bool = True
+) -> str:
+    """Return when the backup passed a restore test; empty if no valid record says so."""
+    if signing_keys or needs_key:
+        return read_restore_test_time(backup.restore_test_record, backup.id, signing_keys)
+    record = try_parse_record(RestoreTestRecord, backup.restore_test_record)
+    return record.at if record else ""
+
+
+def build_backup_row(
+    backup: StoredBackup, signing_keys: SigningKeys | None, now: float, needs_key: bool = True
+) -> Object:
     """Return the entry for one backup in the result of ``pc_backup_info``."""
-    problem_code = find_problem_code(backup, signing_keys) or ("snapshot_gone" if backup.is_data_lost else "")
-    restore_tested_at = read_restore_test_time(backup.restore_test_record, backup.id, signing_keys)
+    problem_code = find_problem_code(backup, signing_keys, needs_key) or (
+        "snapshot_gone" if backup.is_data_lost else ""
+    )
+    restore_tested_at = get_restore_test_time(backup, signing_keys, needs_key)
     row: Object = {
         "id": backup.id,
         "where": backup.found_in,
         "reason": problem_code,
         "counts": not problem_code,
         "proven": restore_tested_at,
+        "signature_checked": bool(signing_keys),
         "key": backup.stored.signature.key,
     }
     if not backup.is_readable or get_rule(problem_code).manifest_untrusted:

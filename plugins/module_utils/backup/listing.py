@@ -20,10 +20,11 @@ from .store import BackupStore
 def list_backups(ctx: ModuleContext) -> dict[str, t.Any]:
     """Return the module result that lists all backups, each checked against its hash and signature."""
     store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
-    signing_keys = store.read_verification_keys(ctx.params["signing_key_file"])
+    needs_key = bool(ctx.params["read_key_secret"] or ctx.params["signing_key_file"])
+    signing_keys = store.read_verification_keys(ctx.params["signing_key_file"]) if needs_key else None
     backups = store.list_backups(signing_keys, build_job_runner(ctx) if ctx.params["repository"] else None)
     store.reject_unusable_keys(ctx.params["signing_key_file"], signing_keys, backups)
-    rows = [catalog.build_backup_row(backup, signing_keys, ctx.kube.now()) for backup in backups]
+    rows = [catalog.build_backup_row(backup, signing_keys, ctx.kube.now(), needs_key) for backup in backups]
     newest = next((row for row in rows if row["counts"]), {})
     leftovers = [
         f"{obj['kind']}/{obj['metadata']['name']}" for obj in store.list_leftover_objects(signing_keys)

@@ -58,6 +58,7 @@ class BackupSummary(t.NamedTuple):
     is_usable: bool
     reason: str
     restore_tested_at: float | None
+    is_signature_checked: bool = True
 
 
 @dataclass(frozen=True)
@@ -271,6 +272,7 @@ class _BackupRow:
     counts: bool = False
     reason: Text = ""
     proven: Text = ""
+    signature_checked: bool = True
 
 
 def parse_backup(value: t.Any) -> BackupSummary:
@@ -287,4 +289,5 @@ def parse_backup(value: t.Any) -> BackupSummary:
         is_usable=row.counts,
         reason=row.reason,
         restore_tested_at=parse_timestamp(row.proven),
+        is_signature_checked=row.signature_checked,
     )

@@ -184,6 +184,7 @@ def _build_backup_row(backup: BackupSummary, now: float) -> tuple[str, ...]:
     if 0 <= backup.verification_level < len(formatting.VERIFICATION_LEVEL_LABELS):
         level = f"{level}: {formatting.VERIFICATION_LEVEL_LABELS[backup.verification_level]}"
 
+    usable = "yes" if backup.is_signature_checked else "yes, but the signature was not checked"
     return (
         backup.id,
         "unknown" if backup.created_at is None else formatting.format_timestamp(backup.created_at),
@@ -195,7 +196,7 @@ def _build_backup_row(backup: BackupSummary, now: float) -> tuple[str, ...]:
         else formatting.format_timestamp(backup.restore_tested_at),
         ", ".join(filter(None, (backup.method, backup.location))),
         formatting.format_bytes(backup.size_bytes),
-        "yes" if backup.is_usable else f"no: {backup.reason or 'unknown'}",
+        usable if backup.is_usable else f"no: {backup.reason or 'unknown'}",
     )
 
 

@@ -9,10 +9,12 @@ import typing as t
 from ..aliases import Object
 from ..cluster import report
 from ..cluster.evaluation import evaluate_health
+from ..cluster.model import Reason
 from ..cluster.shard_survey import read_shards_with_offsets
 from ..context import ModuleContext
 from ..deploy.enforcement.rules import warn_if_test_is_due
 from ..deploy.enforcement.run import read_member_ports
+from ..errors import call_or_return_failure
 from ..k8s.client import require_statefulset
 from ..nodes import observe, outage
 from ..observers import build_health_limits, create_observer
@@ -27,10 +29,7 @@ def report_member_placement(ctx: ModuleContext) -> dict[str, t.Any]:
     """
     statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
     layout = observe.read_node_layout_without_volumes(ctx.kube, statefulset)
-    concerns = (
-        *outage.find_placement_warnings(layout, statefulset),
-        *warn_if_test_is_due(read_member_ports(ctx, ctx.choose_server_profile(statefulset), statefulset)),
-    )
+    concerns = (*outage.find_placement_warnings(layout, statefulset), *_check_network_test(ctx, statefulset))
     outages, election_ms = _simulate_outages(ctx, statefulset) if ctx.params["what_if"] else ([], 0)
 
     screen = [(text, "note") for text in report.format_reasons_with_hints(concerns)]
@@ -53,6 +52,13 @@ def report_member_placement(ctx: ModuleContext) -> dict[str, t.Any]:
         ],
         "screen": [{"text": sanitize_line(text), "state": state} for text, state in screen],
     }
+
+
+def _check_network_test(ctx: ModuleContext, statefulset: Object) -> list[Reason]:
+    """Return a warning if the NetworkPolicies are untested, or cannot be read."""
+    profile = ctx.choose_server_profile(statefulset)
+    guarded = call_or_return_failure(Reason, read_member_ports, ctx, profile, statefulset)
+    return [guarded] if isinstance(guarded, Reason) else warn_if_test_is_due(guarded)
 
 
 def _simulate_outages(ctx: ModuleContext, statefulset: Object) -> tuple[list[outage.OutageImpact], int]:

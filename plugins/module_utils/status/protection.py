@@ -15,8 +15,7 @@ from ..cluster.model import Health, Observation, Reason
 from ..cluster.raft import get_leader_status_by_group
 from ..cluster.report import format_duration_in_one_unit
 from ..cluster.views import parse_timestamp
-from ..records.signed_manifest import RestoreTestRecord, SigningKeys, read_restore_test_time
-from ..untrusted import try_parse_record
+from ..records.signed_manifest import SigningKeys
 
 HOUR, DAY = 3600, 86400
 SUBJECTS = {"backup": "backup", "drill": "restore test"}  # by playbook
@@ -99,12 +98,7 @@ def _get_creation_time(backup: StoredBackup) -> int:
 
 
 def _get_restore_test_time(backup: StoredBackup, keys: SigningKeys | None) -> int:
-    if keys:
-        tested_at = read_restore_test_time(backup.restore_test_record, backup.id, keys)
-    else:
-        record = try_parse_record(RestoreTestRecord, backup.restore_test_record)
-        tested_at = record.at if record else ""
-    return int(parse_timestamp(tested_at) or 0)
+    return int(parse_timestamp(catalog.get_restore_test_time(backup, keys, needs_key=False)) or 0)
 
 
 def _count_unprotected_entries(

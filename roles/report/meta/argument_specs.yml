@@ -25,7 +25,7 @@ argument_specs:
         type: str
         default: auto
       report_signing_key_file:
-        description: File with the key that signed the backups. Needed if the key is not in the Secret C(NAME-backup-key).
+        description: File with the key that signed the backups. Without it, the report does not check their signatures.
         type: path
       report_receipts:
         description: >-

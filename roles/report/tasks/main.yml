@@ -5,6 +5,7 @@
   block:
     - name: List the backups
       robustmq.placement_center.pc_backup_info:
+        read_key_secret: false  # an account that only looks must not be able to sign a backup
         # make reference writes the remaining options of pc_backup_info.
         namespace: "{{ report_namespace }}"
         name: "{{ report_name }}"

@@ -89,6 +89,13 @@ def test_catalog_counts_only_valid_backups_and_gives_a_reason_for_the_others(
     assert (row["reason"], row["counts"]) == (reason, not reason) and row["id"] == ID
 
 
+def test_backup_counts_without_a_key_only_if_the_caller_needs_none_and_the_manifest_is_intact() -> None:
+    row = catalog.build_backup_row(build_stored_backup(), None, NOW, needs_key=False)
+    assert (row["counts"], row["signature_checked"]) == (True, False)
+    assert not catalog.build_backup_row(build_stored_backup(), None, NOW)["counts"]
+    assert not catalog.build_backup_row(build_altered_backup(), None, NOW, needs_key=False)["counts"]
+
+
 def test_backup_catalog_row_shows_the_id_age_method_size_and_signing_key_of_a_valid_backup() -> None:
     expected = {
         "id": ID,
@@ -96,6 +103,7 @@ def test_backup_catalog_row_shows_the_id_age_method_size_and_signing_key_of_a_va
         "reason": "",
         "counts": True,
         "proven": "",
+        "signature_checked": True,
         "created": CREATED,
         "age_seconds": HOUR,
         "key": compute_key_id(KEY[0]),
