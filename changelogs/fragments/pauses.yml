@@ -16,3 +16,7 @@ minor_changes:
   - >-
     drain, replace_member, scale - No temporary volume is created to time the storage. A move is assumed to take 60 seconds, and a copy 20 seconds. The
     annotations ``measured-*`` are no longer read.
+bugfixes:
+  - >-
+    backup - The preconditions are checked while the backup has the Lease. A backup that started together with an upgrade could store a pod template that no
+    member had run.

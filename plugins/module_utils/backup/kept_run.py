@@ -13,12 +13,13 @@ from dataclasses import replace
 from ..aliases import Object
 from ..cluster.pvc_findings import parse_pvc_bindings_annotation
 from ..context import ModuleContext
-from ..errors import Refused, TimedOut, raise_first, report_changed_on_error
+from ..errors import Refused, TimedOut, raise_first
 from ..k8s.storage import locations
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import get_claim_ref, patch_pv_after_owner_check
 from ..operation.lease_rules import format_kubernetes_microtime
-from ..operation.lock import ClusterLock, raise_if_restore_unfinished
+from ..operation.lock import raise_if_restore_unfinished
+from ..operation.operation import Operation, Plan, run_operation
 from ..operation.stepwise import is_operation_confirmed
 from ..records.manifest import Manifest
 from ..records.names import BACKUP_ID_PATTERN, BackupRef
@@ -52,23 +53,51 @@ def list_or_delete_kept_storage(ctx: ModuleContext) -> Object:
     if not requested:
         return {"changed": False, "removed": [], **_KeptStorage(ctx, options).describe()}
 
-    is_confirmed = is_operation_confirmed(ctx) and not ctx.check_mode
-    with ClusterLock(ctx, "delete"):
-        raise_if_restore_unfinished(ctx)  # its rollback needs the kept volumes
-        storage = _KeptStorage(ctx, options)
-        found = [name for name in requested if name in storage.backups or name in storage.volumes]
-        raise_first(list(storage.check_deletion(requested)))
-        plan = [f"delete {storage.describe_item(name)}" for name in found]
+    return run_operation(KeptStorageDeletion(ctx, options, requested))
+
+
+class KeptStorageDeletion(Operation):
+    """Deletes the named backups and kept volumes. An unconfirmed run only plans."""
+
+    name = "delete"
+
+    def __init__(self, ctx: ModuleContext, options: KeptStorageOptions, requested: list[str]) -> None:
+        super().__init__(ctx)
+        self._options, self._requested = options, requested
+        self._is_confirmed = is_operation_confirmed(ctx) and not ctx.check_mode
+
+    def plan(self) -> Plan:
+        """Find the named backups and volumes, and what their deletion puts at risk."""
+        ctx = self.ctx
+        raise_if_restore_unfinished(ctx)  # also for a preview: the restore's rollback needs the kept volumes
+        storage = self._storage = _KeptStorage(ctx, self._options)
+        found = [name for name in self._requested if name in storage.backups or name in storage.volumes]
+        raise_first(list(storage.check_deletion(self._requested)))
+        self._found = found
+        lines = [*(f"delete {storage.describe_item(name)}" for name in found), *self._warn_about_risks()]
+        self.result = {"state": "done", "plan": lines, "removed": [], "warnings": storage.warnings}
+        effective_ctx = replace(ctx, check_mode=not self._is_confirmed)
+        effective_ctx.progress.log_changes([f"plan: {line}" for line in lines])
+        if not found:
+            return Plan(False, {"summary": "There is nothing to delete."})
+        if not self._is_confirmed:
+            summary = (
+                f"Set pc_confirm={ctx.name} to delete {', '.join(found)}. The data cannot be brought back."
+            )
+            return Plan(ctx.check_mode, {"state": "planned", "summary": summary})
+        self.uses_lease = ctx.kube.exists("Namespace", ctx.namespace, "")
+        return Plan(True, {})
+
+    def _warn_about_risks(self) -> list[str]:
+        """Add the warnings about the deletion, and return the lines about endangered snapshots."""
+        storage, found = self._storage, self._found
         dependents = storage.list_dependent_backups(found)
         risks = [
             f"deleting volume {name} can destroy the snapshots of {catalog.format_backup_ids(backup_ids)}"
             for name, backup_ids in dependents.items()
         ]
-        plan += risks
         storage.warnings += [f"snapshot_gone: On this storage, {risk}." for risk in risks]
-        missing = [name for name in requested if name not in found]
-        result: Object = {"changed": bool(found), "state": "done", "plan": plan, "removed": []}
-        if missing:
+        if missing := [name for name in self._requested if name not in found]:
             storage.warnings.append(
                 f"These backups or volumes were not found, or are already deleted: {', '.join(missing)}."
             )
@@ -77,25 +106,17 @@ def list_or_delete_kept_storage(ctx: ModuleContext) -> Object:
         ):
             storage.warnings.append("No usable backup of this cluster is left after the deletion.")
         if latest := [name for name in found if storage.is_latest_volume(name)]:
-            effect = "may have destroyed" if is_confirmed else "may destroy"
+            effect = "may have destroyed" if self._is_confirmed else "may destroy"
             storage.warnings.append(
                 f"Deleting these volumes {effect} the cluster's latest data: {', '.join(latest)}."
             )
-        result["warnings"] = storage.warnings
-        effective_ctx = replace(ctx, check_mode=not is_confirmed)  # an unconfirmed run only plans
-        effective_ctx.progress.log_changes([f"plan: {line}" for line in plan])
-        if not found:
-            return {**result, "summary": "There is nothing to delete."}
-        if not is_confirmed:
-            summary = (
-                f"Set pc_confirm={ctx.name} to delete {', '.join(found)}. The data cannot be brought back."
-            )
-            return {**result, "changed": ctx.check_mode, "state": "planned", "summary": summary}
-        if ctx.kube.exists("Namespace", ctx.namespace, ""):
-            ctx.take_lease()
-        with report_changed_on_error(changed=True):
-            storage.delete(found)
-    return {**result, "removed": found, "summary": f"Deleted {', '.join(found)}."}
+        return risks
+
+    def act(self) -> Object:
+        """Delete the backups and volumes."""
+        self.changed = True
+        self._storage.delete(self._found)
+        return {**self.result, "removed": self._found, "summary": f"Deleted {', '.join(self._found)}."}
 
 
 class _KeptStorage:

@@ -1,386 +1,193 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs one backup from its options to its result."""
+"""The operation ``backup``."""
 
 from __future__ import annotations
 
-import contextlib
-import time
 import typing as t
-from dataclasses import replace
 
 from ..aliases import Object
-from ..cluster.model import Member, Reason
-from ..cluster.observe import COMPARE_FULL
+from ..cluster.model import Member
 from ..context import ModuleContext
-from ..copies.job_runner import JobRunner
-from ..copies.mover_options import build_data_mover_config
 from ..copies.verification import retry_after_disk_sync
 from ..definition.new_pod_check import check_member_restart
 from ..errors import PcError, Refused, end_sentence, raise_first
-from ..k8s.client import require_statefulset
-from ..k8s.objects import get_desired_ordinals
 from ..k8s.rbac import needs, table
 from ..k8s.rbac.check import find_missing_permissions
-from ..k8s.storage.snapshots import VolumeSnapshotClient
-from ..observers import build_health_limits, create_observer
-from ..operation.last_runs import run_and_record_result
-from ..operation.lock import ClusterLock, block_evictions, raise_if_restore_unfinished
+from ..operation.last_runs import record_last_run
+from ..operation.lock import block_evictions, raise_if_restore_unfinished
 from ..operation.message_watch import warn_before_stopping
+from ..operation.operation import Operation, Plan, run_operation
 from ..reasons import get_rule
-from ..records.formats import to_json_value
-from ..records.manifest import Manifest, ShardSummary
-from ..records.names import build_backup_labels
-from ..records.signed_manifest import SigningKeys, sign_manifest
-from ..redact import sanitize_line
-from ..server.calls import KeyValueClient
-from ..server.mqtt_calls import MqttClient
-from ..server.protocol import MalformedReply
-from ..server.records import compute_session_cutoff
+from ..records.signed_manifest import SigningKeys
 from ..server.shards import has_message_storage
-from ..volumes.reclaim_policy import retain_repositories
 from . import (
-    catalog,
-    coverage,
     differences,
-    file_lists,
-    gaps,
-    key_files,
-    lineage,
-    manifests,
-    plan,
-    retention_run,
-    stored_secrets,
 )
-from .all_volumes import build_all_volumes_manifest
-from .broker_certificate import CertificateState, refresh_certificate_copy
-from .capture import capture_volumes, plan_volumes, verify_volumes
-from .cold import ColdBackupScaler, block_evictions_until_healthy
-from .gaps import format_member_list
+from .act import (
+    back_up_and_apply_retention,
+    build_backup_run,
+    build_check_mode_result,
+    describe_stored_backup,
+)
 from .kept_run import list_or_delete_kept_storage
-from .local_snapshots import warn_about_snapshots_on_nodes
-from .manifests import StoredBackup
 from .options import (
     WITHOUT_SNAPSHOTS_TEXT,
     choose_method_without_snapshots,
     parse_options,
 )
-from .plan import BackupOptions
 from .protected_objects import SNAPSHOT_KINDS
-from .source_member import MissingRecordChecker, RaftMonitor
-from .steps import BackupRun, CopyContext, build_manifest, generate_backup_id
+from .steps import BackupRun
 from .store import BackupStore
 
-MAX_CLOCK_SKEW_SECONDS = 60  # a larger difference from the cluster's clock causes a warning
-# The check of a copy skips the sessions that expire within this time, so that most backups need one cutoff.
-USUAL_BACKUP_SECONDS = 900
-MAX_NAMED_CONNECTORS = 50  # in the manifest
+# Creates or previews a backup whose preconditions have passed.
+Step: t.TypeAlias = t.Callable[[BackupRun, Member | None], Object]
 
 
-def create_backup(
-    ctx: ModuleContext,
-    backup_run: BackupRun,
-    signing_keys: SigningKeys,
-    existing: t.Sequence[StoredBackup],
-    is_key_new: bool,
-) -> Manifest:
-    """Copy and verify the volumes, then sign, store and return the manifest.
-
-    :param existing: the cluster's earlier backups, newest first.
-    :param is_key_new: this run has generated the signing key.
-    """
-    signed = [backup for backup in existing if catalog.is_finished_and_signed(backup, signing_keys)]
-    previous_manifest = next(
-        (backup.manifest for backup in signed if not catalog.find_problem_code(backup, signing_keys)), None
-    )
-    store = backup_run.store
-    method = backup_run.method
-    statefulset = require_statefulset(backup_run.kube, store.namespace, store.name)
-    pods = [f"{store.name}-{ordinal}" for ordinal in get_desired_ordinals(statefulset)]
-    previous = lineage.find_previous(backup.manifest for backup in signed)
-    profile = backup_run.raft_monitor.observer.profile
-    mqtt = MqttClient(backup_run.kube, store.namespace, profile, pods)
-    certificate = refresh_certificate_copy(mqtt, store.name, backup_run.options.includes_secrets)
-    # Write the marker before the commit indexes are read, so that every caught-up copy contains it.
-    has_previous_marker = write_marker(
-        backup_run.kv_client, pods, backup_run.id, previous.id if previous else ""
-    )
-    if backup_run.options.should_verify:
-        backup_run.record_checker.read_records_before_copy()
-    # The next two steps come before the copy, because this backup may still fail.
-    if method.prepare_storage(backup_run.runner, backup_run.ref):
-        retention_run.find_and_record_losses(backup_run)
-    elif is_key_new and method.STORES_SEPARATE_COPY:
-        _warn_about_new_key_in_repository(backup_run)
-
-    previous_bytes = (
-        _read_volume_sizes_by_ordinal(previous_manifest, get_desired_ordinals(statefulset))
-        if previous_manifest
-        else {}
-    )
-    if backup_run.options.source == "cold":
-        with block_evictions_until_healthy(ctx, backup_run.raft_monitor):
-            captured = capture_volumes(backup_run, previous_bytes)
-    else:
-        captured = capture_volumes(backup_run, previous_bytes)
-    verify_volumes(backup_run, captured, statefulset)
-    main_volume = captured.volumes[captured.main_copy.member.ordinal]
-
-    # Retry, so that a brief API server outage does not waste a copy that may have taken hours.
-    manifest = backup_run.waiter.retry(
-        lambda: build_manifest(backup_run, statefulset, captured.main_copy, main_volume.describe())
-    )
-    if backup_run.has_restore_layout:
-        manifest = build_all_volumes_manifest(captured, manifest)
-    manifest = replace(
-        manifest,
-        lineage=lineage.build_lineage(manifest, previous, has_previous_marker),
-        repository_unused=backup_run.is_repository_unused,
-        connectors=_list_connectors(mqtt),
-    )
-    manifest = file_lists.shorten_file_lists(manifest, profile.identity_files)
-    backup_run.name_suffix = ""
-    manifest = _add_secrets(backup_run, manifest, statefulset, certificate)
-    signed_manifest = sign_manifest(manifest, signing_keys[0])
-    backup_run.waiter.check()
-    if method.STORES_SEPARATE_COPY:  # the method's Jobs read the manifest from this ConfigMap
-        backup_run.waiter.retry(lambda: store.write_manifest(signed_manifest, finished=False))
-    method.store_manifest(backup_run.runner, backup_run.ref, manifest, signed_manifest)
-    backup_run.waiter.retry(lambda: store.write_manifest(signed_manifest, finished=True))
-    return manifest
-
-
-def _add_secrets(
-    backup_run: BackupRun, manifest: Manifest, statefulset: Object, certificate: CertificateState
-) -> Manifest:
-    """Record the members' copy of the certificate, and store the Secrets in an encrypted repository."""
-    manifest = replace(manifest, certificate=certificate.fingerprint)
-    if certificate.is_wanted and backup_run.method.NEEDS_SECRET:
-        manifest, warnings = stored_secrets.add_secrets_to_backup(
-            backup_run.runner, backup_run.ref, manifest, statefulset, backup_run.raft_monitor.observer.profile
-        )
-        backup_run.warnings += warnings
-    if stored_secrets.TLS not in stored_secrets.list_stored_kinds(manifest):
-        backup_run.warnings += certificate.list_warnings()
-    return manifest
-
-
-def _warn_about_new_key_in_repository(backup_run: BackupRun) -> None:
-    """Replace the warning about the new signing key with one that covers the repository's backups too."""
-    with contextlib.suppress(PcError):
-        backups = backup_run.store.list_backups(backup_run.signing_keys, backup_run.runner)
-        backup_run.warnings[:] = [each for each in backup_run.warnings if each.code != "signing_key_new"]
-        backup_run.warnings += catalog.warn_about_lost_signing_key(backups)
-
-
-def _list_connectors(client: MqttClient) -> tuple[str, ...] | None:
-    """Return the connectors' names; None if they are unknown."""
-    with contextlib.suppress(PcError):
-        if has_message_storage(client.profile):
-            return tuple(map(sanitize_line, client.list_connector_names()[:MAX_NAMED_CONNECTORS]))
-    return None
-
-
-def write_marker(client: KeyValueClient, pods: list[str], backup_id: str, previous_id: str) -> bool:
-    """Write the backup's ID into the cluster's data. Return whether the previous backup's ID was there."""
-
-    def has_previous_id(key: str, pod: str) -> bool:
-        try:
-            return client.get(pod, key) == previous_id
-        except (PcError, MalformedReply):  # one member may be down
-            return False
-
-    keys = (plan.BACKUP_MARKER_KEY, plan.PREVIOUS_MARKER_KEY) if previous_id else ()
-    if is_found := any(has_previous_id(key, pod) for key in keys for pod in pods):
-        client.put(pods, plan.PREVIOUS_MARKER_KEY, previous_id)
-    client.put(pods, plan.BACKUP_MARKER_KEY, backup_id)
-    return is_found
-
-
-def _read_volume_sizes_by_ordinal(previous_manifest: Manifest, ordinals: range) -> dict[int, int]:
-    """Return the size in bytes of each member's volume in an earlier backup, by ordinal.
-
-    If the members are replicas of each other, the one stored volume gives the size for all members. Otherwise
-    a member whose volume was not backed up is left out.
-    """
-    if previous_manifest.restores_every_member and not previous_manifest.has_all_volumes:
-        return dict.fromkeys(ordinals, previous_manifest.total_bytes)
-    return {volume.source.ordinal: volume.bytes for volume in previous_manifest.member_volumes}
-
-
-def build_backup_run(
-    ctx: ModuleContext,
-    options: BackupOptions,
-    store: BackupStore,
-    signing_keys: SigningKeys | None,
-    disk_sync_seconds: int = 0,
-) -> BackupRun:
-    """Return a BackupRun with a new backup ID and all the clients that it needs.
-
-    :param disk_sync_seconds: the longest time that writes need to reach the disk before a snapshot; 0 skips
-        the disk sync.
-    """
-    clock_offset = ctx.kube.clock_offset_seconds()
-    backup_id = generate_backup_id(time.time() + clock_offset)
-    pod_spec = require_statefulset(ctx.kube, ctx.namespace, ctx.name)["spec"]["template"]["spec"]
-    mover = build_data_mover_config(ctx, build_backup_labels(ctx.name, backup_id), pod_spec)
-    observer = create_observer(ctx, records_installs=not ctx.check_mode)
-    if options.difference:  # the check of a copy may have found what no routine comparison looks for
-        observer = replace(observer, content=COMPARE_FULL)
-    raft_monitor = RaftMonitor(observer, build_health_limits(ctx), options, ctx.log, ctx.waiter)
-    if not options.should_verify and has_message_storage(ctx.profile):
-        # If no server opens the copies, only syncing the disks ensures that they form one cluster.
-        disk_sync_seconds = options.max_unsynced_seconds(ctx.profile)
-    return BackupRun(
-        kube=ctx.kube,
-        store=store,
-        raft_monitor=raft_monitor,
-        record_checker=MissingRecordChecker(
-            raft_monitor, session_cutoff=compute_session_cutoff(ctx.kube.now() + USUAL_BACKUP_SECONDS)
-        ),
-        options=options,
-        runner=JobRunner(ctx.kube, mover, ctx.log, ctx.waiter),
-        snapshots=VolumeSnapshotClient(ctx.kube, ctx.namespace, ctx.waiter, ctx.log),
-        scaler=ColdBackupScaler(ctx.kube, ctx.namespace, ctx.name, ctx.log, ctx.waiter),
-        kv_client=KeyValueClient(ctx.kube, ctx.namespace, ctx.profile),
-        log=ctx.log,
-        waiter=ctx.waiter,
-        id=backup_id,
-        signing_keys=signing_keys,
-        clock_offset_seconds=clock_offset,
-        snapshot_class=options.snapshot_class,
-        disk_sync_seconds=disk_sync_seconds,
-        warnings=_warn_about_clock_skew(clock_offset),
-    )
-
-
-def _warn_about_clock_skew(offset_seconds: float) -> list[Reason]:
-    if abs(offset_seconds) <= MAX_CLOCK_SKEW_SECONDS:
-        return []
-    direction = "behind" if offset_seconds > 0 else "ahead of"
-    text = (
-        f"This machine's clock is {abs(offset_seconds):.0f} s {direction} the Kubernetes cluster's clock."
-        " Backups use the cluster's time."
-    )
-    return [Reason("clock_off", text)]
-
-
-def _warn_about_settings(backup_run: BackupRun) -> list[Reason]:
-    return [
-        *catalog.warn_about_unused_repository(backup_run.is_repository_unused),
-        *key_files.warn_about_text_lines(backup_run.signing_keys or ()),
-    ]
-
-
-def build_check_mode_result(backup_run: BackupRun, main_member: Member) -> Object:
-    """Return what check mode reports: the volumes that would be copied, and the shards on them."""
-    state = backup_run.raft_monitor.observe()
-    observation, _health = state
-    main_member = next(each for each in observation.members if each.ordinal == main_member.ordinal)
-    planned = plan_volumes(backup_run, CopyContext(main_member, {}, state, state), {})
-    volumes = [*planned.volumes.values(), *filter(None, [planned.broker])]
-    warnings = _warn_about_settings(backup_run)
-    if planned.broker_omission:
-        warnings.append(gaps.warn_about_omitted_broker(planned.broker_omission))
-    shards = None
-    if planned.shards is not None:
-        member_ids = [member.id for member in observation.members]
-        shards = coverage.summarize_shard_coverage(
-            planned.shards, member_ids, [each.member.id for each in volumes]
-        )
-    return {
-        "summary": f"The backup would copy {format_member_list([each.member.ordinal for each in volumes])}.",
-        "grade": max(plan.GRADE_BY_SOURCE[each.source] for each in volumes),
-        "members": sorted(planned.volumes),
-        "shards": to_json_value(shards),
-        "concerns": [
-            warning.to_dict("code", "message")
-            for warning in (*warnings, *gaps.warn_about_uncovered_shards(shards))
-        ],
-    }
-
-
-def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_result: Object) -> Object:
-    """Create a backup, delete expired backups, and return the module result.
-
-    :param base_result: the result keys that were determined before the backup started.
-    """
-    start = time.monotonic()
-    existing = backup_run.store.list_backups(backup_run.signing_keys)
-    is_key_new = backup_run.signing_keys is None
-    if backup_run.signing_keys is None:
-        backup_run.signing_keys = backup_run.store.create_signing_key()
-        backup_run.warnings += catalog.warn_about_lost_signing_key(existing)
-    signing_keys = backup_run.signing_keys
-    backup_run.warnings += catalog.warn_about_legacy_signatures(existing, signing_keys)
-    try:
-        manifest = create_backup(ctx, backup_run, signing_keys, existing, is_key_new)
-    except PcError as exc:
-        exc.partial_result["changed"] = True
-        raise
-    finally:
-        backup_run.delete_temporary_objects()
-        if repository := backup_run.runner.mover.parse_pvc_repository():  # a Job has now bound the PVC
-            retention = retain_repositories(ctx.kube, ctx.namespace, repository[:1], dry_run=False)
-            backup_run.warnings += retention.warnings
-
-    warnings = [*gaps.list_message_loss_warnings(manifest), *warn_about_snapshots_on_nodes(manifest)]
-    for warning in warnings:
-        backup_run.log(f"warning: {warning.code}: {warning.message}")
-    removed, concerns = retention_run.apply_retention(backup_run, backup_run.options.retention, manifest)
-    concerns = [*_warn_about_settings(backup_run), *dict.fromkeys(backup_run.warnings), *warnings, *concerns]
-    copied_ordinals = [volume.source.ordinal for volume in manifest.member_volumes]
-    sources = format_member_list([volume.source.ordinal for volume in manifest.volumes])
-    result = {
-        "changed": True,
-        "state": "done",
-        **base_result,
-        "summary": (
-            f"Created backup {manifest.id} of {sources} with verification"
-            f" level {manifest.level} ({manifests.VERIFICATION_LEVELS[manifest.level]})."
-            f" The backup is stored in {manifests.describe_destination(manifest)}."
-            + (f" Deleted the expired {catalog.format_backup_ids(removed)}." if removed else "")
-        ),
-        "id": manifest.id,
-        "level": manifest.level,
-        "grade": manifest.grade,
-        "fence": manifest.fence,
-        "members": sorted(copied_ordinals),
-        "complete": manifest.restores_every_member,
-        "shards": to_json_value(manifest.shards if manifest.has_all_volumes else ShardSummary((), ())),
-        "bytes": manifest.total_bytes,
-        "files": manifest.file_count,
-        "seconds": {**backup_run.step_seconds, "whole": round(time.monotonic() - start, 1)},
-        "removed": removed,
-        "concerns": [concern.to_dict("code", "message") for concern in concerns],
-    }
-    if manifest.broker_failed and not backup_run.options.difference:
-        text = (
-            f"Backup {manifest.id} has the members' data, but no MQTT messages, so it satisfies no age"
-            f" limit. The broker's volume could not be copied: {sanitize_line(manifest.broker_omitted or '')}"
-        )
-        hint = "Remove that obstacle, and run the playbook again."
-        raise Refused("messages_not_covered", text, hint, _describe_stored_backup(result))
-    return result
-
-
-def _describe_stored_backup(result: Object) -> Object:
-    """Return the keys for the result of a run that fails although it has stored a backup."""
-    return {key: value for key, value in result.items() if key not in ("state", "summary")}
-
-
-def run_backup(ctx: ModuleContext) -> dict[str, t.Any]:
-    """Run the ``pc_backup`` module, and record how the backup ended for ``status``."""
+def run_backup(ctx: ModuleContext) -> Object:
+    """Return the result of ``pc_backup``."""
     if ctx.params["list_kept"] or ctx.params["delete_kept"]:
         return list_or_delete_kept_storage(ctx)
-    parse_options(ctx.params)  # bad input needs no request
-    chosen = choose_method_without_snapshots(ctx, ctx.params)
-    options = parse_options({**ctx.params, **chosen})
-    if ctx.params["source"] == "auto" and ctx.params["repository"]:
-        ctx.require_permissions(*needs.NEEDS_BY_BACKUP_SOURCE[options.source])
-    with ClusterLock(ctx, "backup", stops_members=options.source == "cold"):
-        result = run_and_record_result(ctx, lambda: _clean_up_and_back_up(ctx, options))
-    return {**result, "summary": f"{result['summary']} {WITHOUT_SNAPSHOTS_TEXT}"} if chosen else result
+    return run_operation(Backup(ctx))
+
+
+class Backup(Operation):
+    """Creates a backup. If the members' records differ, it copies every volume as it is, and then fails."""
+
+    name = "backup"
+
+    def __init__(self, ctx: ModuleContext) -> None:
+        super().__init__(ctx)
+        parse_options(ctx.params)  # bad input needs no request
+        self._chosen_method = choose_method_without_snapshots(ctx, ctx.params)
+        self._options = parse_options({**ctx.params, **self._chosen_method})
+        self.stops_members = self._options.source == "cold"
+        self._store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
+        self._difference: Refused | None = None  # why an ordinary backup is impossible
+
+    def plan(self) -> Plan:
+        """Read the signing keys, and find what interrupted backups have left."""
+        ctx = self.ctx
+        if ctx.params["source"] == "auto" and ctx.params["repository"]:
+            ctx.require_permissions(*needs.NEEDS_BY_BACKUP_SOURCE[self._options.source])
+        # Read the keys first, so that the cleanup never deletes a signed backup.
+        signing_keys = self._store.read_signing_keys(self._options.signing_key_file)
+        if signing_keys is None:
+            ctx.require_permissions(table.CREATE_SIGNING_KEY)
+        raise_if_restore_unfinished(ctx)  # first, because a restore may not have created the StatefulSet yet
+        self._run = build_backup_run(ctx, self._options, self._store, signing_keys)
+        self._run.method.check_storage_access(self._run.runner)
+        self._leftovers = _list_deletable_leftovers(ctx, self._store, signing_keys)
+        return Plan(True, {})
+
+    def check(self) -> None:
+        """Clean up after interrupted backups, which may have left a member stopped, and check the cluster."""
+        if not self.ctx.check_mode:
+            self._clean_up()
+        try:
+            self._member = self._check_preconditions(self._run)
+        except Refused as error:
+            self._difference = self._require_difference(error)
+
+    def _clean_up(self) -> None:
+        self._run.snapshots.delete_objects_and_their_data(self._leftovers)
+        if self._run.scaler.has_stopped_member():
+            with block_evictions(self.ctx):
+                if self._run.scaler.restart_stopped_member():
+                    self._run.raft_monitor.wait_until_healthy()
+
+    def _check_preconditions(self, backup_run: BackupRun) -> Member | None:
+        """Raise Refused if a precondition fails, and return the member whose volume is copied first."""
+        ctx = self.ctx
+        refusals, member = backup_run.check_preconditions()
+        raise_first(refusals)
+        if backup_run.options.source == "cold" and member:
+            raise_first(check_member_restart(ctx, [member.ordinal]))
+            if has_message_storage(ctx.profile):
+                warn_before_stopping(ctx, backup_run.raft_monitor.observer.observe(), [member.ordinal])
+        return member
+
+    def _require_difference(self, error: Refused) -> Refused:
+        """Return the error if differing members have caused it, and otherwise raise it."""
+        if not differences.is_caused_by_difference(error, self._run.has_differing_members):
+            raise error
+        return error
+
+    def build_preview(self, plan: Plan) -> Object:
+        """Return what a real run would copy."""
+        return self._conclude(self._preview)
+
+    def act(self) -> Object:
+        """Create the backup, and delete expired backups."""
+        return self._conclude(self._back_up)
+
+    def _conclude(self, step: Step) -> Object:
+        refusal = self._difference
+        if refusal is None:
+            try:
+                result = step(self._run, self._member)
+            except Refused as error:
+                refusal = self._require_difference(error)
+            else:
+                note = f" {WITHOUT_SNAPSHOTS_TEXT}" if self._chosen_method else ""
+                return {**result, "summary": result["summary"] + note}
+        raise self._copy_differing_members(step, refusal) from refusal
+
+    def _preview(self, backup_run: BackupRun, member: Member | None) -> Object:
+        preview = build_check_mode_result(backup_run, t.cast(Member, member))
+        return {"changed": True, "state": "planned", **self._describe(backup_run, member), **preview}
+
+    def _back_up(self, first_run: BackupRun, first_member: Member | None) -> Object:
+        ctx, options = self.ctx, first_run.options
+
+        def attempt(disk_sync_seconds: int) -> Object:
+            backup_run, member = first_run, first_member
+            if disk_sync_seconds:
+                backup_run = build_backup_run(
+                    ctx, options, self._store, first_run.signing_keys, disk_sync_seconds
+                )
+                member = self._check_preconditions(backup_run)
+            return back_up_and_apply_retention(ctx, backup_run, self._describe(backup_run, member))
+
+        return retry_after_disk_sync(attempt, options.max_unsynced_seconds(ctx.profile), ctx.log)
+
+    def _describe(self, backup_run: BackupRun, member: Member | None) -> Object:
+        return {
+            "grade": backup_run.options.consistency_grade,
+            "member": member.ordinal if member else None,
+            "cleaned": [f"{obj['kind']}/{obj['metadata']['name']}" for obj in self._leftovers],
+            "removed": [],
+        }
+
+    def _copy_differing_members(self, step: Step, refusal: Refused) -> Refused:
+        """Copy every volume although the members differ, and return the error with which the run fails."""
+        ctx, message = self.ctx, end_sentence(str(refusal))
+        options = self._options.accept_difference(message)
+        ctx.log(f"copying every volume as it is, because an ordinary backup is not possible: {message}")
+        try:
+            keys = self._store.read_signing_keys(options.signing_key_file)
+            backup_run = build_backup_run(ctx, options, self._store, keys)
+            result = step(backup_run, self._check_preconditions(backup_run))
+        except PcError as error:
+            if get_rule(error.reason).control_lost:
+                raise
+            outcome = (
+                f"The volumes could not be copied as they are, either: {error.reason}: {error.full_message}"
+            )
+            result = error.partial_result
+        else:
+            outcome = (
+                "Without check mode, the playbook copies every volume as it is, and then fails."
+                if ctx.check_mode
+                else f"Backup {result['id']} has the volumes as they are. It does not count as a usable"
+                " backup, and is restored only by its ID."
+            )
+        details = describe_stored_backup(result) | refusal.partial_result
+        return Refused(refusal.reason, f"{message} {outcome}", refusal.hint, details)
+
+    def record(self, result: Object, error: PcError | None) -> None:
+        """Store how the backup ended, for ``status`` and the alerts."""
+        record_last_run(self.ctx, result, error)
 
 
 def _list_deletable_leftovers(
@@ -397,92 +204,3 @@ def _list_deletable_leftovers(
     ):
         return others
     return leftovers
-
-
-def _clean_up_and_back_up(ctx: ModuleContext, options: BackupOptions) -> dict[str, t.Any]:
-    """Clean up after interrupted runs, check the preconditions, create a backup and return the result."""
-    store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
-    # Read the keys first, so that the cleanup never deletes a signed backup.
-    signing_keys = store.read_signing_keys(options.signing_key_file)
-    if signing_keys is None:
-        ctx.require_permissions(table.CREATE_SIGNING_KEY)
-
-    raise_if_restore_unfinished(ctx)
-    backup_run = build_backup_run(ctx, options, store, signing_keys)
-    backup_run.method.check_storage_access(backup_run.runner)
-    leftovers = _list_deletable_leftovers(ctx, store, signing_keys)
-    had_stopped_member = backup_run.scaler.has_stopped_member()
-    if (leftovers or had_stopped_member) and not ctx.check_mode:
-        ctx.take_lease()
-        # List again: another run may have finished its backup before this run took the Lease.
-        leftovers = _list_deletable_leftovers(ctx, store, signing_keys)
-        backup_run.snapshots.delete_objects_and_their_data(leftovers)
-        if had_stopped_member or backup_run.scaler.has_stopped_member():
-            with block_evictions(ctx):
-                if backup_run.scaler.restart_stopped_member():
-                    backup_run.raft_monitor.wait_until_healthy()
-
-    cleaned = [f"{obj['kind']}/{obj['metadata']['name']}" for obj in leftovers]
-    try:
-        return _check_and_back_up(ctx, backup_run, cleaned)
-    except Refused as error:
-        if not differences.is_caused_by_difference(error, backup_run.has_differing_members):
-            raise
-        raise _back_up_differing_members(ctx, backup_run, cleaned, error) from error
-
-
-def _check_and_back_up(ctx: ModuleContext, first_run: BackupRun, cleaned: list[str]) -> dict[str, t.Any]:
-    """Check the preconditions and create a backup, or return its plan in check mode."""
-    options = first_run.options
-
-    def attempt_backup(disk_sync_seconds: int) -> dict[str, t.Any]:
-        backup_run = first_run
-        if disk_sync_seconds:
-            backup_run = build_backup_run(
-                ctx, options, first_run.store, first_run.signing_keys, disk_sync_seconds
-            )
-        refusals, member = backup_run.check_preconditions()
-        raise_first(refusals)
-        result: dict[str, t.Any] = {
-            "grade": options.consistency_grade,
-            "member": member.ordinal if member else None,
-            "cleaned": cleaned,
-            "removed": [],
-        }
-        if options.source == "cold" and member:
-            raise_first(check_member_restart(ctx, [member.ordinal]))
-            if has_message_storage(ctx.profile):
-                warn_before_stopping(ctx, backup_run.raft_monitor.observer.observe(), [member.ordinal])
-        if ctx.check_mode and member:
-            preview = build_check_mode_result(backup_run, member)
-            return {"changed": True, "state": "planned", **result, **preview}
-        ctx.take_lease()
-        return back_up_and_apply_retention(ctx, backup_run, result)
-
-    return retry_after_disk_sync(attempt_backup, options.max_unsynced_seconds(ctx.profile), ctx.log)
-
-
-def _back_up_differing_members(
-    ctx: ModuleContext, failed_run: BackupRun, cleaned: list[str], refusal: Refused
-) -> Refused:
-    """Copy every volume although the members differ, and return the error with which the run still fails."""
-    message = end_sentence(str(refusal))
-    options = failed_run.options.accept_difference(message)
-    ctx.log(f"copying every volume as it is, because an ordinary backup is not possible: {message}")
-    try:
-        keys = failed_run.store.read_signing_keys(options.signing_key_file)
-        result = _check_and_back_up(ctx, build_backup_run(ctx, options, failed_run.store, keys), cleaned)
-    except PcError as error:
-        if get_rule(error.reason).control_lost:
-            raise
-        outcome = f"The volumes could not be copied as they are, either: {error.reason}: {error.full_message}"
-        result = error.partial_result
-    else:
-        outcome = (
-            "Without check mode, the playbook copies every volume as it is, and then fails."
-            if ctx.check_mode
-            else f"Backup {result['id']} has the volumes as they are. It does not count as a usable backup,"
-            " and is restored only by its ID."
-        )
-    details = _describe_stored_backup(result) | refusal.partial_result
-    return Refused(refusal.reason, f"{message} {outcome}", refusal.hint, details)

@@ -16,7 +16,7 @@ from ..definition import active_config, message_placement, preserved_settings
 from ..definition.changes import ObjectChange
 from ..definition.redacted_diff import build_diff
 from ..definition.writes import apply_changes
-from ..errors import raise_first, report_changed_on_error
+from ..errors import raise_first
 from ..nodes import capacity_check
 from ..nodes.placeholders import check_requests_fit_on_a_node
 from ..server.mqtt_records import PUBLISHED_LOGIN
@@ -31,6 +31,7 @@ from .members import Members
 from .messages import shared_subscriptions
 from .messages.placement import plan_placement
 from .messages.retention import plan_retention
+from .operation import BrokerOperation
 from .runtime import last_working, lifecycle, resize
 from .runtime.image_change import approve_image, list_broker_protections
 from .runtime.pod import require_broker
@@ -41,130 +42,183 @@ from .storage.volume import VolumePlan, plan_reclaim_policy, plan_volume, raise_
 from .summary import describe_connection, label_steps
 from .users.login import LoginPlan, plan_login
 from .users.revocation import explain_restart
-from .users.user_store import read_user_store, record_users
+from .users.user_store import record_users
 
 
-def deploy_broker(
-    ctx: ModuleContext,
-    members: Members,
-    settings: BrokerSettings,
-    overrides: Options,
-    adopt: bool = False,
-    size: str = "",
-    is_restore: bool = False,
-    may_resize: bool = True,
-) -> Object:
-    """Create or update the broker, wait until it serves, and return the keys for the result.
+class Deployment(BrokerOperation):
+    """Creates or updates the broker, and waits until it serves."""
 
-    :param is_restore: there are no variables for the broker, and no running broker to protect.
-    :param may_resize: new resources may be applied to the running pod.
-    """
-    name = settings.name
-    users = read_user_store(members)
-    corrections = users.correct(ctx)  # first, because the superuser's plan depends on the stored users
-    current = read_broker(ctx.kube, ctx.namespace, name)
-    login = plan_login(members)
-    if any(user.username == PUBLISHED_LOGIN.username for user in login.users_to_set):
-        for reason in findings.check_published_password(members.mqtt):  # clients may use that password
-            raise reason.to_error()
-    changes = plan.plan_objects(
-        members, settings, login.login, overrides, adopt, size, _choose_image(ctx, members, current)
-    )
-    services = plan_services(members, exposure.replace_config(settings, _get_config(changes)), adopt)
-    differing = [change for change in changes if change.action != "unchanged"]
-    is_on_broker = message_placement.is_wanted(
-        members.spec.profile, members.statefulset, _get_config(changes)
-    )
-    roles = plan_placement(members, is_on_broker)
-    retention = plan_retention(ctx, members, current, is_on_broker)
-    volume = plan_volume(ctx, members, name, current)
-    growth = plan_growth(ctx, name, current, size)
-    desired = Broker(changes[-1].dry_run_result, None)
-    revoked = [*login.revoked, *(users.outdated if ctx.check_mode else ())]
-    restart_cause = explain_restart(members, current, revoked)
-    is_repair = is_restore or (current is not None and not current.is_ready)
-    reclaim_lines = plan_reclaim_policy(ctx, members, volume, desired, is_repair)
-    must_restart = bool(volume.describe() or restart_cause) or growth.needs_restart or retention.needs_script
-    pod_plan = resize.plan_pod(ctx, current, desired, may_resize and not must_restart)
-    needs_start = must_restart or pod_plan.needs_start
-    if needs_start:
-        raise_if_terminating(ctx, name)
-    precautions = (
-        Precautions(current, desired)
-        if is_restore
-        else _check_settings(ctx, members, current, changes, needs_start)
-    )
-    objects = [change.desired for change in changes]
-    fit = lifecycle.check_new_pod(ctx, current if needs_start else None, desired, objects)
-    trial_lines: list[str] = []
-    if needs_start and not is_restore:
-        members, trial_lines = try_image(ctx, members, current, desired, retention.seconds)
-    stored_copy = certificate_copy.read_copy(members.mqtt)
-    new_copy = stored_copy.update(find_tls_secret(ctx, desired, changes), ctx.params.get("include_secrets"))
-    lines = [
-        *trial_lines,
-        *fit.describe(),
-        *precautions.describe(),
-        *login.describe(),
-        *([f"disconnect the clients with old credentials, because {restart_cause}"] if restart_cause else ()),
-        *users.describe_ledger(users.corrected, is_due=bool(login.users_to_set)),
-        *roles.lines,
-        *shared_subscriptions.describe_repair(ctx, members),
-        *volume.describe(),
-        *growth.lines,
-        *retention.describe(),
-        *new_copy.describe_write(stored_copy),
-        *describe_missing_guard(ctx, members.statefulset),
-        *services.describe(),
-        *(f"{each.action} {each.desired['kind']} {each.desired['metadata']['name']}" for each in differing),
-        *reclaim_lines,
-        *pod_plan.lines,
-        *(_describe_pod_change(current, needs_start) if current else ()),
-    ]
-    if ctx.announce_plan(lines):
-        if current and pod_plan.is_in_place and not resize.resize_pod(ctx, current, desired):
-            return deploy_broker(ctx, members, settings, overrides, adopt, size, is_restore, may_resize=False)
-        prepared = lifecycle.prepare_start(ctx, members, desired, volume) if needs_start else None
-        fit.carry_out(ctx)
-        precautions.carry_out(ctx, members, has_bash=bool(prepared and prepared.scripts))
-        with report_changed_on_error(changed=True):
-            roles.carry_out(ctx, members)
-            shared_subscriptions.reserve_for_new_broker(ctx, members)
-            services.carry_out(members)  # before the broker stops, because a dry run accepts any node port
-            # The password changes after the StatefulSet is written, because a revocation annotates it.
-            if prepared:
-                growth.grow_before_start(ctx)
-                _keep_stopped(changes[-1], volume)
-                with lifecycle.scale_up_on_error(ctx, members, prepared):
-                    apply_changes(ctx.kube, differing, force=True)
-                    volume.carry_out(ctx)
-                    _set_login(ctx, members, login)
-                lifecycle.start(ctx, members, prepared)
-            else:
-                if current and pod_plan.is_in_place:
-                    resize.write_objects(ctx, current, changes)
-                else:
-                    apply_changes(ctx.kube, differing, force=True)
-                _set_login(ctx, members, login)
-                if login.revoked and require_broker(ctx, name).is_restart_due:  # a client has come meanwhile
-                    lines.append(lifecycle.describe_restart(name))
-                lifecycle.finish_start(ctx, members, name)
-            record_users(ctx, members)
-            retention.carry_out(members)
-            # Only now, because the broker may reject a new certificate.
-            certificate_copy.replace_copy(members.mqtt, stored_copy, new_copy)
-            lines += growth.finish(ctx)
+    corrects_users = True
 
-    lines = corrections + lines
-    warnings = services.list_warnings(ctx.check_mode) + _check_sizes(ctx, members, desired, size, needs_start)
-    ctx.warnings.extend(sizing.format_warnings(warnings))
-    connection, summary = describe_connection(ctx, services, login.login.username)
-    return {
-        "plan": lines,
-        "diff": [build_diff(each.current, each.dry_run_result) for each in (*services.differing, *differing)],
-        "connection": connection,
-        "summary": label_steps(ctx, lines) if ctx.check_mode else summary + retention.summarize(),
-    }
+    settings: BrokerSettings
+
+    def __init__(
+        self,
+        ctx: ModuleContext,
+        settings: BrokerSettings | None = None,
+        overrides: Options | None = None,
+        is_restore: bool = False,
+    ) -> None:
+        """Prepare the deployment. Nothing is read yet.
+
+        :param settings: None if a subclass sets them before it lists the steps.
+        :param is_restore: there are no variables for the broker, and no running broker to protect.
+        """
+        super().__init__(ctx)
+        if settings is not None:
+            self.settings = settings
+        self.overrides: Options = overrides or {}
+        self.adopts, self.size = False, ""
+        self._is_restore = is_restore
+        self._may_resize = True  # new resources may be applied to the running pod
+
+    def list_steps(self) -> list[str]:
+        """Plan the broker's objects, login, volume and pod."""
+        self._current = read_broker(self.ctx.kube, self.ctx.namespace, self.settings.name)
+        self._plan_objects()
+        self._plan_pod()
+        self._stored_certificate = certificate_copy.read_copy(self.members.mqtt)
+        self._certificate = self._stored_certificate.update(
+            find_tls_secret(self.ctx, self._desired, self._changes), self.ctx.params.get("include_secrets")
+        )
+        return self._describe_steps()
+
+    def _plan_objects(self) -> None:
+        ctx, members, settings, current = self.ctx, self.members, self.settings, self._current
+        self._login = plan_login(members)
+        if any(user.username == PUBLISHED_LOGIN.username for user in self._login.users_to_set):
+            for reason in findings.check_published_password(members.mqtt):  # clients may use that password
+                raise reason.to_error()
+        image = _choose_image(ctx, members, current)
+        self._changes = plan.plan_objects(
+            members, settings, self._login.login, self.overrides, self.adopts, self.size, image
+        )
+        self._differing = [change for change in self._changes if change.action != "unchanged"]
+        self._desired = Broker(self._changes[-1].dry_run_result, None)
+        config = _get_config(self._changes)
+        self._services = plan_services(members, exposure.replace_config(settings, config), self.adopts)
+        is_on_broker = message_placement.is_wanted(members.spec.profile, members.statefulset, config)
+        self._roles = plan_placement(members, is_on_broker)
+        self._retention = plan_retention(ctx, members, current, is_on_broker)
+        self._volume = plan_volume(ctx, members, settings.name, current)
+        self._growth = plan_growth(ctx, settings.name, current, self.size)
+
+    def _plan_pod(self) -> None:
+        ctx, members, current, desired = self.ctx, self.members, self._current, self._desired
+        revoked = [*self._login.revoked, *(self.users.outdated if ctx.check_mode else ())]
+        self._restart_cause = explain_restart(members, current, revoked)
+        is_repair = self._is_restore or (current is not None and not current.is_ready)
+        self._reclaim_lines = plan_reclaim_policy(ctx, members, self._volume, desired, is_repair)
+        must_restart = (
+            bool(self._volume.describe() or self._restart_cause)
+            or self._growth.needs_restart
+            or self._retention.needs_script
+        )
+        self._pod = resize.plan_pod(ctx, current, desired, self._may_resize and not must_restart)
+        self._needs_start = must_restart or self._pod.needs_start
+        if self._needs_start:
+            raise_if_terminating(ctx, self.settings.name)
+        self._precautions = (
+            Precautions(current, desired)
+            if self._is_restore
+            else _check_settings(ctx, members, current, self._changes, self._needs_start)
+        )
+        objects = [change.desired for change in self._changes]
+        self._fit = lifecycle.check_new_pod(ctx, current if self._needs_start else None, desired, objects)
+
+    def _describe_steps(self) -> list[str]:
+        cause, users = self._restart_cause, self.users
+        return [
+            *self._fit.describe(),
+            *self._precautions.describe(),
+            *self._login.describe(),
+            *([f"disconnect the clients with old credentials, because {cause}"] if cause else ()),
+            *users.describe_ledger(users.corrected, is_due=bool(self._login.users_to_set)),
+            *self._roles.lines,
+            *shared_subscriptions.describe_repair(self.ctx, self.members),
+            *self._volume.describe(),
+            *self._growth.lines,
+            *self._retention.describe(),
+            *self._certificate.describe_write(self._stored_certificate),
+            *describe_missing_guard(self.ctx, self.members.statefulset),
+            *self._services.describe(),
+            *(
+                f"{each.action} {each.desired['kind']} {each.desired['metadata']['name']}"
+                for each in self._differing
+            ),
+            *self._reclaim_lines,
+            *self._pod.lines,
+            *(_describe_pod_change(self._current, self._needs_start) if self._current else ()),
+        ]
+
+    def check_steps(self) -> None:
+        """Test the image of a broker that is to start."""
+        if self._needs_start and not self._is_restore:
+            self.members, trial_lines = try_image(
+                self.ctx, self.members, self._current, self._desired, self._retention.seconds
+            )
+            self.steps[:0] = trial_lines
+
+    def carry_out(self) -> None:
+        """Write the objects, and start the broker if that is needed."""
+        ctx, members, current, desired = self.ctx, self.members, self._current, self._desired
+        if current and self._pod.is_in_place and not resize.resize_pod(ctx, current, desired):
+            self._may_resize = False
+            self.plan_again_and_carry_out()
+            return
+        prepared = lifecycle.prepare_start(ctx, members, desired, self._volume) if self._needs_start else None
+        self._fit.carry_out(ctx)
+        self._precautions.carry_out(ctx, members, has_bash=bool(prepared and prepared.scripts))
+
+        self.changed = True
+        self._roles.carry_out(ctx, members)
+        shared_subscriptions.reserve_for_new_broker(ctx, members)
+        self._services.carry_out(members)  # before the broker stops, because a dry run accepts any node port
+        # The password changes after the StatefulSet is written, because a revocation annotates it.
+        if prepared:
+            self._write_and_start(prepared)
+        else:
+            self._write_without_start()
+        record_users(ctx, members)
+        self._retention.carry_out(members)
+        # Only now, because the broker may reject a new certificate.
+        certificate_copy.replace_copy(members.mqtt, self._stored_certificate, self._certificate)
+        self.steps += self._growth.finish(ctx)
+
+    def _write_and_start(self, prepared: lifecycle.PreparedStart) -> None:
+        ctx, members = self.ctx, self.members
+        self._growth.grow_before_start(ctx)
+        _keep_stopped(self._changes[-1], self._volume)
+        with lifecycle.scale_up_on_error(ctx, members, prepared):
+            apply_changes(ctx.kube, self._differing, force=True)
+            self._volume.carry_out(ctx)
+            _set_login(ctx, members, self._login)
+        lifecycle.start(ctx, members, prepared)
+
+    def _write_without_start(self) -> None:
+        ctx, name = self.ctx, self.settings.name
+        if self._current and self._pod.is_in_place:
+            resize.write_objects(ctx, self._current, self._changes)
+        else:
+            apply_changes(ctx.kube, self._differing, force=True)
+        _set_login(ctx, self.members, self._login)
+        if self._login.revoked and require_broker(ctx, name).is_restart_due:  # a client has come meanwhile
+            self.steps.append(lifecycle.describe_restart(name))
+        lifecycle.finish_start(ctx, self.members, name)
+
+    def describe(self, lines: list[str]) -> Object:
+        """Return the diff and how clients connect, and warn about the Services and the sizes."""
+        ctx, services = self.ctx, self._services
+        warnings = services.list_warnings(ctx.check_mode)
+        warnings += _check_sizes(ctx, self.members, self._desired, self.size, self._needs_start)
+        ctx.warnings.extend(sizing.format_warnings(warnings))
+        connection, summary = describe_connection(ctx, services, self._login.login.username)
+        changes = (*services.differing, *self._differing)
+        return {
+            "diff": [build_diff(each.current, each.dry_run_result) for each in changes],
+            "connection": connection,
+            "summary": label_steps(ctx, lines) if ctx.check_mode else summary + self._retention.summarize(),
+        }
 
 
 def _set_login(ctx: ModuleContext, members: Members, login: LoginPlan) -> None:

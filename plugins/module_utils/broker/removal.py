@@ -20,7 +20,9 @@ from ..volumes.pvc_writes import PVC_KIND, delete_pvc
 from ..wait import Waiter
 from .members import Members
 from .messages import placement, topics
+from .operation import BrokerOperation
 from .runtime import lifecycle
+from .summary import label_steps
 
 
 def find_objects(ctx: ModuleContext) -> list[Object]:
@@ -59,54 +61,70 @@ def delete_objects(ctx: ModuleContext, objects: list[Object], waiter: Waiter) ->
             wait_until_pods_are_gone(ctx.kube, obj, waiter)
 
 
-def remove_brokers(ctx: ModuleContext, members: Members) -> list[str]:
-    """Unregister the brokers that ``discard_messages`` names, and return the plan.
+class Removal(BrokerOperation):
+    """Unregisters the brokers that ``discard_messages`` names.
 
     The managed broker is deleted first. Any other broker must already be stopped.
-
-    :raises Refused: the option names no broker, or names one that still runs.
     """
-    registered = members.mqtt.list_brokers()
-    named = set(filter(None, map(str.strip, ctx.params["discard_messages"])))
-    objects = [*find_objects(ctx), *find_pvcs(ctx)]
-    is_valid = named and all(name.removeprefix("broker-").isdecimal() and "-" in name for name in named)
-    if not is_valid and (registered or objects):
-        losses = " ".join(f"{_describe_topics(members, broker)}." for broker in registered)
-        hint = (
-            f"List the brokers to remove in ``pc_discard_messages``, such as broker-{BROKER_ID}. This"
-            " confirms that their messages may be lost."
-        )
-        hint += (
-            " Use the broker names from the error, not pod names. If you run one of these brokers yourself,"
-            " stop it first."
-        )
-        raise Refused("messages_at_risk", f"Removing a broker discards its messages. {losses}", hint)
 
-    leaving = [broker for broker in registered if f"broker-{broker.id}" in named]
-    objects = objects if f"broker-{BROKER_ID}" in named else []
-    managed = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
-    for broker in leaving:
-        if not (managed and objects and broker.id == BROKER_ID):
-            _check_stopped(members, broker)
-    undo = (
-        placement.plan_placement(members, is_wanted=False)
-        if f"broker-{BROKER_ID}" in named
-        else placement.PlacementPlan()
-    )
-    plan = [
-        *([lifecycle.describe_restart(managed.name, "delete")] if managed and objects else []),
-        *(f"delete {obj['kind']} {obj['metadata']['name']}" for obj in objects),
-        *(
-            f"unregister a broker and delete its topics: {_describe_topics(members, broker)}"
-            for broker in leaving
-        ),
-        *undo.lines,
-    ]
-    if ctx.announce_plan(plan):
-        delete_objects(ctx, objects, ctx.waiter)
-        topics.unregister_with_topics(members, {each.id for each in leaving})
-        undo.carry_out(ctx, members)  # last, because the members' script acts while a broker is registered
-    return plan
+    def needs_healthy_members(self) -> bool:
+        """Return True, because a removal repairs nothing."""
+        return True
+
+    def list_steps(self) -> list[str]:
+        """Plan the deletions.
+
+        :raises Refused: the option names no broker, or names one that still runs.
+        """
+        ctx, members = self.ctx, self.members
+        registered = members.mqtt.list_brokers()
+        named = set(filter(None, map(str.strip, ctx.params["discard_messages"])))
+        objects = [*find_objects(ctx), *find_pvcs(ctx)]
+        is_valid = named and all(name.removeprefix("broker-").isdecimal() and "-" in name for name in named)
+        if not is_valid and (registered or objects):
+            losses = " ".join(f"{_describe_topics(members, broker)}." for broker in registered)
+            hint = (
+                f"List the brokers to remove in ``pc_discard_messages``, such as broker-{BROKER_ID}. This"
+                " confirms that their messages may be lost."
+            )
+            hint += (
+                " Use the broker names from the error, not pod names. If you run one of these brokers"
+                " yourself, stop it first."
+            )
+            raise Refused("messages_at_risk", f"Removing a broker discards its messages. {losses}", hint)
+
+        leaving = [broker for broker in registered if f"broker-{broker.id}" in named]
+        objects = objects if f"broker-{BROKER_ID}" in named else []
+        managed = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+        for broker in leaving:
+            if not (managed and objects and broker.id == BROKER_ID):
+                _check_stopped(members, broker)
+        undo = (
+            placement.plan_placement(members, is_wanted=False)
+            if f"broker-{BROKER_ID}" in named
+            else placement.PlacementPlan()
+        )
+        self._objects, self._leaving, self._undo = objects, leaving, undo
+        return [
+            *([lifecycle.describe_restart(managed.name, "delete")] if managed and objects else []),
+            *(f"delete {obj['kind']} {obj['metadata']['name']}" for obj in objects),
+            *(
+                f"unregister a broker and delete its topics: {_describe_topics(members, broker)}"
+                for broker in leaving
+            ),
+            *undo.lines,
+        ]
+
+    def carry_out(self) -> None:
+        """Delete the managed broker, and then unregister the brokers."""
+        delete_objects(self.ctx, self._objects, self.ctx.waiter)
+        topics.unregister_with_topics(self.members, {each.id for each in self._leaving})
+        # Last, because the members' script acts while a broker is registered.
+        self._undo.carry_out(self.ctx, self.members)
+
+    def describe(self, lines: list[str]) -> Object:
+        """Return the summary."""
+        return {"summary": label_steps(self.ctx, lines) or ["No such broker exists."]}
 
 
 def _describe_topics(members: Members, broker: RegisteredBroker) -> str:

@@ -12,6 +12,12 @@ from .listeners import exposure
 from .listeners.services import ServicePlan
 
 
+def show_steps(ctx: ModuleContext, lines: list[str]) -> bool:
+    """Show the steps as progress lines, and return whether there is a step to carry out now."""
+    ctx.progress.log_changes([f"plan: {line}" for line in lines])
+    return bool(lines) and not ctx.check_mode
+
+
 def label_steps(ctx: ModuleContext, lines: list[str]) -> list[str]:
     """Return the plan's lines for the summary, each marked as planned or as done."""
     return [f"{'plan' if ctx.check_mode else 'done'}: {line}" for line in lines]

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run the ``pc_destroy`` module: check the confirmation, take the Lease and delete the cluster."""
+"""The operation ``destroy``."""
 
 from __future__ import annotations
 
@@ -11,7 +11,8 @@ from ..broker import removal
 from ..context import ModuleContext
 from ..definition import schedules
 from ..errors import BadInput, Forbidden
-from ..operation.lock import ClusterLock, raise_if_restore_unfinished
+from ..operation.lock import raise_if_restore_unfinished
+from ..operation.operation import Operation, Plan, run_operation
 from ..schedule.cluster_rights import revoke_cluster_rights
 from ..wait import Waiter
 from . import cluster_objects
@@ -33,19 +34,34 @@ def destroy_cluster(ctx: ModuleContext) -> dict[str, t.Any]:
             "To destroy the cluster, set ``pc_confirm`` to its name. Add --check to see only the plan.",
             "not_confirmed",
         )
-    with ClusterLock(ctx, "destroy"):
-        raise_if_restore_unfinished(ctx)
-        resources = cluster_objects.find_cluster_resources(ctx.kube, ctx.namespace, ctx.name)
-        if not ctx.check_mode and (resources.objects or resources.temporary_copies):
-            ctx.take_lease()
-            # Read again, because the previous owner of the Lease may have changed the cluster.
-            resources = cluster_objects.find_cluster_resources(ctx.kube, ctx.namespace, ctx.name)
+    return run_operation(Destroy(ctx))
+
+
+class Destroy(Operation):
+    """Deletes the members and the managed broker, and suspends the schedules."""
+
+    name = "destroy"
+
+    def plan(self) -> Plan:
+        """Find the cluster's objects. Without any, there is nothing to lock, but PVCs may be left."""
+        ctx = self.ctx
+        raise_if_restore_unfinished(ctx)  # also if that restore has not created the StatefulSet yet
+        self._resources = cluster_objects.find_cluster_resources(ctx.kube, ctx.namespace, ctx.name)
+        self.uses_lease = bool(self._resources.objects or self._resources.temporary_copies)
+        return Plan(True, {})
+
+    def build_preview(self, plan: Plan) -> Object:
+        """Return what a real run would delete. In check mode, each step only sends dry runs."""
+        return self.act()
+
+    def act(self) -> Object:
+        """Delete the objects."""
+        ctx = self.ctx
         broker_pvcs = removal.find_pvcs(ctx)
-        result = cluster_objects.delete_cluster_resources(ctx, resources, broker_pvcs)
+        result = cluster_objects.delete_cluster_resources(ctx, self._resources, broker_pvcs)
         result = _delete_broker(ctx, broker_pvcs, result)
         summary = f"{_describe_deletions(result['actions'], ctx.check_mode)} {result['summary']}".strip()
-        warnings = result.get("warnings", [])
-        result = _suspend_schedules(ctx, {**result, "summary": summary, "warnings": warnings})
+        result = _suspend_schedules(ctx, {"warnings": [], **result, "summary": summary})
         return _revoke_schedule_rights(ctx, result)
 
 

@@ -15,11 +15,12 @@ from ..cluster.managed_broker import find_managed_broker
 from ..cluster.names import is_monitoring_object
 from ..cluster.scrapers import choose_scrapers
 from ..context import ModuleContext
-from ..errors import BadInput, FieldConflict, MissingLibrary, PcError, Refused
-from ..k8s.client import Kube, require_statefulset
+from ..errors import BadInput, FieldConflict, MissingLibrary, Refused
+from ..k8s.client import require_statefulset
 from ..k8s.objects import strip_server_fields
 from ..local_files import write_atomically
 from ..operation.lease_rules import format_kubernetes_microtime
+from ..operation.operation import Operation, Plan, run_operation
 from ..records.names import list_possible_broker_names
 from ..schedule.render import PUSHGATEWAY_PORT
 from ..server.profiles import Profile
@@ -33,14 +34,66 @@ from .selection_run import label_for_prometheus
 from .target import Target
 
 
-def run_monitoring(ctx: ModuleContext) -> dict[str, t.Any]:
-    """Return the objects to apply and to delete, update the plain files, and write the objects if asked.
+def run_monitoring(ctx: ModuleContext) -> Object:
+    """Return the result of ``pc_monitoring``."""
+    return run_operation(Monitoring(ctx))
 
-    The API server has accepted each of those writes as a dry run before anything changes.
-    """
+
+class Monitoring(Operation):
+    """Writes the plain files and the objects. That changes no member, so it needs no Lease."""
+
+    name = "monitoring"
+    uses_lease = False
+
+    def plan(self) -> Plan:
+        """Find the objects and files that differ. The API server accepts each write as a dry run."""
+        ctx, dest, is_enabled = self.ctx, self.ctx.params["dest"], self.ctx.params["enabled"]
+        warnings: list[str] = []
+        existing = _read_existing_objects(ctx)
+        desired, self._files = _build_objects_and_files(ctx, existing, warnings)
+        to_apply, diffs = _test_writes(ctx, desired, existing)
+        obsolete = [key for key, obj in existing.items() if key not in desired and _is_owned(ctx, key, obj)]
+        for key in obsolete:
+            ctx.kube.delete(existing[key], dry_run=True)
+            diffs.append({"before": strip_server_fields(existing[key]), "after": {}})
+        self._obsolete = [existing[key] for key in obsolete]
+        to_delete = [render.build_reference(ctx.namespace, ctx.name, key) for key in obsolete]
+
+        changed_files = _update_files(dest, self._files, check_mode=True) if dest else []
+        changes = [
+            *(f"apply {obj['kind']} {obj['metadata']['name']}" for obj in to_apply),
+            *(f"delete {obj['kind']} {obj['metadata']['name']}" for obj in to_delete),
+            *(f"{'write' if is_enabled else 'delete'} {path}" for path in changed_files),
+        ]
+        self.result = {
+            "changed": bool(changes),
+            "to_apply": to_apply,
+            "to_delete": to_delete,
+            "diff": diffs,
+            "summary": changes or [f"Monitoring of {ctx.name} is {'up to date' if is_enabled else 'off'}."],
+            "warnings": warnings,
+        }
+        return Plan(bool(changes), {})
+
+    def act(self) -> Object:
+        """Write the files, and then the objects."""
+        ctx = self.ctx
+        if ctx.params["dest"]:
+            _update_files(ctx.params["dest"], self._files, check_mode=False)
+        self.changed = True
+        if ctx.params["apply"]:
+            for obj in self.result["to_apply"]:
+                ctx.kube.apply(obj, force=True)
+            for obj in self._obsolete:
+                ctx.kube.delete(obj)
+        return self.result
+
+
+def _build_objects_and_files(
+    ctx: ModuleContext, existing: dict[ObjectKey, Object], warnings: list[str]
+) -> tuple[dict[ObjectKey, Object], dict[str, str | None]]:
+    """Return the desired objects, and each file's text; None for a file to delete."""
     is_enabled, dest = ctx.params["enabled"], ctx.params["dest"]
-    warnings: list[str] = []
-    existing = _read_existing_objects(ctx)
     desired: dict[ObjectKey, Object] = {}
     files: dict[str, str | None] = dict.fromkeys(render.FILE_NAMES) if dest else {}
     if is_enabled:
@@ -65,40 +118,7 @@ def run_monitoring(ctx: ModuleContext) -> dict[str, t.Any]:
                 " scrape the members, and there is no alert for write failures."
             )
 
-    to_apply, diffs = _test_writes(ctx, desired, existing)
-    obsolete = [key for key, obj in existing.items() if key not in desired and _is_owned(ctx, key, obj)]
-    for key in obsolete:
-        ctx.kube.delete(existing[key], dry_run=True)
-        diffs.append({"before": strip_server_fields(existing[key]), "after": {}})
-    to_delete = [render.build_reference(ctx.namespace, ctx.name, key) for key in obsolete]
-
-    changed_files = _update_files(dest, files, ctx.check_mode) if dest else []
-    if ctx.params["apply"] and not ctx.check_mode:
-        _write_objects(ctx.kube, to_apply, [existing[key] for key in obsolete])
-    changes = [
-        *(f"apply {obj['kind']} {obj['metadata']['name']}" for obj in to_apply),
-        *(f"delete {obj['kind']} {obj['metadata']['name']}" for obj in to_delete),
-        *(f"{'write' if is_enabled else 'delete'} {path}" for path in changed_files),
-    ]
-    return {
-        "changed": bool(changes),
-        "to_apply": to_apply,
-        "to_delete": to_delete,
-        "diff": diffs,
-        "summary": changes or [f"Monitoring of {ctx.name} is {'up to date' if is_enabled else 'off'}."],
-        "warnings": warnings,
-    }
-
-
-def _write_objects(kube: Kube, to_apply: list[Object], to_delete: list[Object]) -> None:
-    try:
-        for obj in to_apply:
-            kube.apply(obj, force=True)
-        for obj in to_delete:
-            kube.delete(obj)
-    except PcError as exc:
-        exc.partial_result["changed"] = True  # a file or an earlier object may have been written
-        raise
+    return desired, files
 
 
 def _read_existing_objects(ctx: ModuleContext) -> dict[ObjectKey, Object]:

@@ -4,13 +4,12 @@
 
 With monitoring on, the Lease ``NAME-last-OPERATION`` exists and gets every result. Its ``renewTime`` is the
 time of the last success, which kube-state-metrics exports. Otherwise the result is added to the operation's
-own Lease when that is released, so a run that fails a precondition still writes nothing.
+own Lease when that is released, so a run that fails before it has the Lease writes nothing.
 """
 
 from __future__ import annotations
 
 import contextlib
-import typing as t
 
 from ..aliases import Object
 from ..cluster.names import LAST_RUN_ANNOTATION_PREFIX, get_last_run_lease_name
@@ -21,17 +20,9 @@ from ..records.formats import serialize_record
 from .lease_rules import format_kubernetes_microtime
 
 
-def run_and_record_result(ctx: ModuleContext, work: t.Callable[[], Object]) -> Object:
-    """Call ``work``, record how it ended, and return its result. Check mode records nothing."""
-    if ctx.check_mode:
-        return work()
-    try:
-        result = work()
-    except PcError as error:
-        _record(ctx, error.reason)
-        raise
-    _record(ctx, _explain_why_result_is_no_protection(result))
-    return result
+def record_last_run(ctx: ModuleContext, result: Object, error: PcError | None) -> None:
+    """Store how the running operation ended."""
+    _record(ctx, error.reason if error else _explain_why_result_is_no_protection(result))
 
 
 def _explain_why_result_is_no_protection(result: Object) -> str:

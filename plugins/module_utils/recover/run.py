@@ -13,8 +13,8 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..backup import catalog
+from ..backup.act import build_backup_run
 from ..backup.plan import BackupOptions
-from ..backup.run import build_backup_run
 from ..backup.store import BackupStore
 from ..broker.runtime import lifecycle
 from ..cluster import broker_outage, names, shard_loss

@@ -7,16 +7,18 @@ from __future__ import annotations
 import contextlib
 from dataclasses import replace
 
+from ..aliases import Object
 from ..backup import manifests
 from ..backup.catalog import parse_timestamp
 from ..broker import findings
-from ..broker.deployment import deploy_broker
+from ..broker.deployment import Deployment
 from ..broker.listeners import exposure
 from ..broker.listeners.services import plan_services
 from ..broker.members import Members, build_members, read_members
 from ..broker.messages.retention import RetentionPlan, read_stored_seconds
 from ..broker.runtime import lifecycle
 from ..broker.storage import volume
+from ..broker.summary import show_steps
 from ..broker.users import user_store
 from ..broker.users.login import plan_login
 from ..cluster import broker_names
@@ -30,6 +32,7 @@ from ..definition import admin_credentials
 from ..errors import InvalidObject, PcError, Refused, end_sentence
 from ..k8s.client import require_statefulset
 from ..observers import create_observer
+from ..operation.operation import Operation, Plan, run_operation
 from ..records.journal import JournalBroker, RestoreJournal
 from ..records.manifest import Manifest
 from ..server.profiles import Profile
@@ -115,6 +118,47 @@ def restore_mqtt_service(
 
     :param is_repeated: an earlier run restored the members, which may be stopped by now.
     """
+    result = run_operation(_MqttRestore(ctx, manifest, journal, certificate, is_repeated))
+    return result["lines"], result["warnings"]
+
+
+class _MqttRestore(Operation):
+    """Each step depends on the writes of those before it, so the plan is a pass in check mode."""
+
+    name = "broker"
+
+    def __init__(
+        self,
+        ctx: ModuleContext,
+        manifest: Manifest,
+        journal: RestoreJournal,
+        certificate: CertificatePlan,
+        is_repeated: bool,
+    ) -> None:
+        super().__init__(ctx)
+        self._arguments, self._is_repeated = (manifest, journal, certificate), is_repeated
+
+    def plan(self) -> Plan:
+        if not self._is_repeated and not self.ctx.check_mode:
+            return Plan(True, {})  # the broker is stopped
+        result = self._run_steps(replace(self.ctx, check_mode=True))
+        return Plan(result["changed"], result)
+
+    def act(self) -> Object:
+        return self._run_steps(self.ctx)
+
+    def _run_steps(self, ctx: ModuleContext) -> Object:
+        lines, warnings = _restore_mqtt_service(ctx, *self._arguments, self._is_repeated)
+        return {"changed": bool(lines), "lines": lines, "warnings": warnings}
+
+
+def _restore_mqtt_service(
+    ctx: ModuleContext,
+    manifest: Manifest,
+    journal: RestoreJournal,
+    certificate: CertificatePlan,
+    is_repeated: bool,
+) -> tuple[list[str], list[Reason]]:
     try:
         members = read_members(ctx, must_be_healthy=False)
     except Refused as error:
@@ -144,7 +188,7 @@ def restore_mqtt_service(
         settings = settings._replace(tls_secret=certificate.secret_name)
         settings, service_warnings = _restore_service(ctx, members, settings)
         warnings += service_warnings
-        lines += deploy_broker(ctx, members, settings, {}, is_restore=True)["plan"]
+        lines += run_operation(Deployment(ctx, settings, is_restore=True))["plan"]
     return lines, warnings
 
 
@@ -162,7 +206,7 @@ def _keep_longer_retention(ctx: ModuleContext, members: Members, seconds: int) -
         return []
     restored_seconds = read_stored_seconds(members)
     plan = RetentionPlan(restored_seconds, max(seconds, restored_seconds))
-    if ctx.announce_plan(plan.describe()):
+    if show_steps(ctx, plan.describe()):
         plan.carry_out(members)
     return plan.describe()
 
@@ -192,7 +236,7 @@ def _restore_service(
         settings = exposure.confine_plaintext(settings)
         try:
             services = plan_services(members, settings)
-            if ctx.announce_plan(services.describe()):
+            if show_steps(ctx, services.describe()):
                 services.carry_out(members)
         except InvalidObject as error:  # a node port is unavailable, or a quota is exhausted
             cause = end_sentence(str(error))
@@ -209,7 +253,7 @@ def _start_broker(ctx: ModuleContext, members: Members, broker: Broker) -> list[
     if broker.has_subscriptions and not broker.is_restart_due:
         return []
     lines = [f"start pod {broker_names.get_pod_name(broker.name)}"]
-    if ctx.announce_plan(lines):
+    if show_steps(ctx, lines):
         if broker.is_restart_due or not broker.is_ready:
             lifecycle.restart(ctx, members, broker)
         else:  # Kubernetes has started the broker
@@ -224,6 +268,6 @@ def _restore_login(ctx: ModuleContext, members: Members) -> list[str]:
     template = members.statefulset["spec"]["template"]
     if login.new_secret and (login.users_to_set or not admin_credentials.has_mqtt_password(template)):
         return []
-    if ctx.announce_plan(login.describe()):
+    if show_steps(ctx, login.describe()):
         login.carry_out(ctx, members)
     return login.describe()

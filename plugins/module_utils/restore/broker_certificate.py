@@ -16,6 +16,7 @@ from ..backup import manifests
 from ..broker.members import Members
 from ..broker.render import BrokerObjects, compute_digest
 from ..broker.runtime import last_working
+from ..broker.summary import show_steps
 from ..cluster import broker_names, certificate, certificate_copy
 from ..cluster.broker_names import BrokerSettings
 from ..cluster.managed_broker import find_managed_broker, patch_statefulset, request_restart
@@ -145,13 +146,13 @@ def restore_certificate(
     data = plan.data or stored.data
     if plan.is_due and data and is_replaceable(secret, manifest.created):
         lines = [f"put the earlier certificate into Secret {plan.secret_name}"]
-        if ctx.announce_plan(lines):
+        if show_steps(ctx, lines):
             _write_secret(ctx, members, replace(plan, data=data), secret)
         secret = {"data": data}
         if not plan.data:
             warnings = list(_check_dates(ctx, replace(plan, data=data, warnings=())).warnings)
     desired = stored.update(secret)  # otherwise a replaced certificate would return after the next loss
-    if ctx.announce_plan(desired.describe_write(stored)):
+    if show_steps(ctx, desired.describe_write(stored)):
         certificate_copy.replace_copy(members.mqtt, stored, desired)
     return [*lines, *desired.describe_write(stored)], warnings
 

@@ -17,12 +17,13 @@ from ..cluster.scrapers import choose_scrapers
 from ..context import ModuleContext
 from ..definition.redacted_diff import build_diff
 from ..definition.schedules import is_suspended_by_destroy, set_suspended
-from ..errors import BadInput, Forbidden, InvalidObject, Refused, report_changed_on_error
+from ..errors import BadInput, Forbidden, InvalidObject, Refused
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.objects import get_owner_uids, strip_server_fields
 from ..k8s.option_validation import validate_pinned_image
 from ..k8s.pod_references import find_configmap_and_secret_references
 from ..k8s.security import DEFAULT_RUN_AS_USER, get_openshift_project_uid
+from ..operation.operation import Operation, Plan, run_operation
 from ..records.names import list_possible_broker_names
 from ..untrusted import read_record
 from . import admission, cluster_rights, cron, options, render
@@ -46,41 +47,63 @@ def apply_schedules(ctx: ModuleContext) -> dict[str, t.Any]:
         result = _build_result(ctx, cronjobs, [], [])
         return {**result, "summary": f"{result['summary']} To change the schedules, set pc_schedules."}
 
-    schedules = options.parse_schedules(ctx.params["schedules"])
-    warnings: list[Reason] = []
-    desired = render.build_objects(_build_spec(ctx, schedules, warnings)) if schedules else []
-    existing = _find_existing_objects(ctx)
-    # The CronJobs are checked first, because a mistake is most likely to be in them.
-    planned = {_get_key(obj): _plan_change(ctx.kube, obj, existing) for obj in reversed(desired)}
-    changes = {key: obj for key, obj in reversed(planned.items()) if obj}
-    to_apply = [obj for obj in desired if _get_key(obj) in changes]
-    desired_keys = set(map(_get_key, desired))
-    to_delete = [obj for key, obj in existing.items() if key not in desired_keys]
-    blocked_jobs = _find_blocked_jobs(ctx, [obj for key, obj in existing.items() if key in changes])
-    for obj in (*to_delete, *blocked_jobs):
-        ctx.kube.delete(obj, dry_run=True)
+    return run_operation(Schedule(ctx))
 
-    kept = {key: obj for key, obj in existing.items() if key[0] == "CronJob" and key in desired_keys}
-    resumed = list(filter(is_suspended_by_destroy, kept.values()))
-    if not ctx.check_mode:
-        with report_changed_on_error(True):
-            for obj in to_delete:
-                ctx.kube.delete(obj)
-            _apply_policy_first(ctx, to_apply, render.needs_admission_policy(schedules))
-            for obj in blocked_jobs:
-                ctx.kube.delete(obj)
-            for cronjob in resumed:  # last, because a missed run starts at once
-                set_suspended(ctx, cronjob, is_suspended=False)
-    cronjobs = [obj for obj in desired if obj["kind"] == "CronJob"]
-    for cronjob in cronjobs:
-        if (current := kept.get(_get_key(cronjob))) and current not in resumed:
-            cronjob["spec"]["suspend"] = current["spec"].get("suspend")
-    applied = to_apply + [each for each in resumed if _get_key(each) not in changes]
-    result = _build_result(ctx, cronjobs, applied, [*to_delete, *blocked_jobs])
-    result["diff"] = [_build_diff(existing.get(key), obj) for key, obj in changes.items()]
-    result["diff"] += [{**build_diff(obj, obj), "after": ""} for obj in to_delete]
-    result["warnings"] += [f"{each.code}: {each.message}" for each in dict.fromkeys(warnings)]
-    return result
+
+class Schedule(Operation):
+    """Writes the CronJobs and what they need. That changes no member, so it needs no Lease."""
+
+    name = "schedule"
+    uses_lease = False
+
+    def plan(self) -> Plan:
+        """Compare the desired objects with the stored objects, by server-side dry runs."""
+        ctx = self.ctx
+        self._schedules = options.parse_schedules(ctx.params["schedules"])
+        warnings: list[Reason] = []
+        desired = render.build_objects(_build_spec(ctx, self._schedules, warnings)) if self._schedules else []
+        existing = _find_existing_objects(ctx)
+        # The CronJobs are checked first, because a mistake is most likely to be in them.
+        planned = {_get_key(obj): _plan_change(ctx.kube, obj, existing) for obj in reversed(desired)}
+        changes = {key: obj for key, obj in reversed(planned.items()) if obj}
+        self._to_apply = [obj for obj in desired if _get_key(obj) in changes]
+        desired_keys = set(map(_get_key, desired))
+        self._to_delete = [obj for key, obj in existing.items() if key not in desired_keys]
+        self._blocked_jobs = _find_blocked_jobs(ctx, [obj for key, obj in existing.items() if key in changes])
+
+        kept = {key: obj for key, obj in existing.items() if key[0] == "CronJob" and key in desired_keys}
+        self._resumed = list(filter(is_suspended_by_destroy, kept.values()))
+        suspended = {
+            key for key, obj in kept.items() if obj["spec"].get("suspend") and obj not in self._resumed
+        }
+        cronjobs = [
+            {**obj, "spec": {**obj["spec"], "suspend": _get_key(obj) in suspended}}
+            for obj in desired
+            if obj["kind"] == "CronJob"
+        ]
+        applied = self._to_apply + [each for each in self._resumed if _get_key(each) not in changes]
+        self.result = _build_result(ctx, cronjobs, applied, [*self._to_delete, *self._blocked_jobs])
+        self.result["diff"] = [_build_diff(existing.get(key), obj) for key, obj in changes.items()]
+        self.result["diff"] += [{**build_diff(obj, obj), "after": ""} for obj in self._to_delete]
+        self.result["warnings"] += [f"{each.code}: {each.message}" for each in dict.fromkeys(warnings)]
+        return Plan(self.result["changed"], {})
+
+    def check(self) -> None:
+        """Send the deletions as dry runs."""
+        for obj in (*self._to_delete, *self._blocked_jobs):
+            self.ctx.kube.delete(obj, dry_run=True)
+
+    def act(self) -> Object:
+        """Delete and apply the objects, and resume the CronJobs that ``destroy`` has suspended."""
+        ctx, self.changed = self.ctx, True
+        for obj in self._to_delete:
+            ctx.kube.delete(obj)
+        _apply_policy_first(ctx, self._to_apply, render.needs_admission_policy(self._schedules))
+        for obj in self._blocked_jobs:
+            ctx.kube.delete(obj)
+        for cronjob in self._resumed:  # last, because a missed run starts at once
+            set_suspended(ctx, cronjob, is_suspended=False)
+        return self.result
 
 
 def _apply_policy_first(ctx: ModuleContext, objects: t.Sequence[Object], needs_policy: bool) -> None:

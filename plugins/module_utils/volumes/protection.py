@@ -112,11 +112,8 @@ def require_admission_policy_api(kube: Kube, cluster_name: str) -> None:
         )
 
 
-def apply_changed_objects(kube: Kube, desired_objects: t.Iterable[Object], dry_run: bool) -> list[Object]:
-    """Apply the objects that are missing or have a different spec, and return them.
-
-    Nothing is written until every object has passed a server-side dry run.
-    """
+def list_changed_objects(kube: Kube, desired_objects: t.Iterable[Object]) -> list[Object]:
+    """Return the objects that are missing or have a different spec. Each passes a server-side dry run."""
     changed_objects = []
     for desired in desired_objects:
         existing = kube.get(desired["kind"], desired["metadata"]["name"])
@@ -127,8 +124,6 @@ def apply_changed_objects(kube: Kube, desired_objects: t.Iterable[Object], dry_r
             precondition = {"resourceVersion": existing["metadata"]["resourceVersion"]}
             changed_objects.append({**desired, "metadata": desired["metadata"] | precondition})
 
-    for desired in () if dry_run else changed_objects:
-        kube.apply(desired)
     return changed_objects
 
 

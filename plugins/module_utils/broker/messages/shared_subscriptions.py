@@ -18,14 +18,16 @@ from ...cluster.managed_broker import find_managed_broker
 from ...cluster.model import Reason
 from ...context import ModuleContext
 from ...errors import PcError, Refused
-from ...operation.lock import ClusterLock
+from ...operation.operation import run_operation
 from ...server import shards
 from ...server.mqtt_calls import MqttClient
 from ...server.protocol import GrpcCall
 from ...server.records import PLACEHOLDER_GROUP_PREFIX
 from ...server.share_groups import LOW_CAPACITY, GroupPlan, build_group_request, decode_group, plan_groups
 from ..bulk_writes import write_all
-from ..members import Members, read_members
+from ..members import Members
+from ..operation import BrokerOperation
+from ..summary import show_steps
 
 RAFT_GROUP = "data_0"
 CATCH_UP_SECONDS = 20.0  # short, because the broker can be restarted while a member is down
@@ -80,17 +82,22 @@ def repair_after_membership_change(ctx: ModuleContext, result: Object) -> Object
     """
     if result.get("state") not in ("done", "planned") or not shards.has_message_storage(ctx.profile):
         return result
-    with _warn_on_error(ctx), ClusterLock(ctx, "broker"):
-        if find_managed_broker(ctx.kube, ctx.namespace, ctx.name):
-            if ctx.check_mode and result["changed"]:  # the steps depend on the members after the change
-                ctx.announce_plan([LATER_REPAIR_LINE])
-                return result
-            members = read_members(ctx, must_be_healthy=False)
-            lines = describe_repair(ctx, members) if members.mqtt.list_brokers() else []
-            result = {**result, "changed": result["changed"] or bool(lines)}
-            if ctx.announce_plan(lines):
-                repair(ctx, members)
+    with _warn_on_error(ctx):
+        if not find_managed_broker(ctx.kube, ctx.namespace, ctx.name):
+            return result
+        if ctx.check_mode and result["changed"]:  # the steps depend on the members after the change
+            show_steps(ctx, [LATER_REPAIR_LINE])
+        elif run_operation(_Repair(ctx))["changed"]:
+            return {**result, "changed": True}
     return result
+
+
+class _Repair(BrokerOperation):
+    def list_steps(self) -> list[str]:
+        return describe_repair(self.ctx, self.members) if self.members.mqtt.list_brokers() else []
+
+    def carry_out(self) -> None:
+        repair(self.ctx, self.members)
 
 
 def _read_plans(mqtt: MqttClient) -> list[GroupPlan]:

@@ -27,10 +27,10 @@ from ...cluster.server_exit import MEMORY_HINT
 from ...context import ModuleContext
 from ...definition import message_placement
 from ...definition.new_pod_check import NewPodCheck, ServerPods
-from ...errors import PcError, Refused, end_sentence, raise_first, report_changed_on_error
+from ...errors import PcError, Refused, end_sentence, raise_first
 from ...k8s.client import Kube
 from ...nodes.placeholders import FitCheck
-from ...operation.lock import hold_lease
+from ...operation.operation import run_operation
 from ...operation.pod_termination import wait_until_pods_are_gone
 from ...server import pod_scripts
 from ...server.listeners import list_cache_script_arguments
@@ -44,6 +44,7 @@ from ..members import Members, read_members
 from ..messages import placement, retention, shared_subscriptions
 from ..messages.offsets import plan_rewinds
 from ..messages.topics import unregister_with_topics, wait_for_deletions
+from ..operation import BrokerOperation
 from ..storage import volume
 from ..storage.growth_rules import build_size_record
 from ..users.user_store import read_user_store
@@ -201,15 +202,30 @@ def replace_pod(ctx: ModuleContext, members: Members, broker: Broker) -> None:
 
 def finish_restart(ctx: ModuleContext, result: Object) -> Object:
     """Start the managed broker if that is due, and return an operation's result with this step added."""
-    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
-    if broker is None or not broker.is_restart_due:
-        return result
-    line = f"start pod {broker_names.get_pod_name(broker.name)}"
-    if not ctx.check_mode:
-        with report_changed_on_error(changed=True), hold_lease(ctx, "broker"):
-            ctx.log(line)
-            restart(ctx, read_members(ctx, must_be_healthy=False), broker)
-    return {**result, "changed": True, "plan": [*result.get("plan", ()), line]}
+    lines = run_operation(_DueStart(ctx))["plan"]
+    return {**result, "changed": True, "plan": [*result.get("plan", ()), *lines]} if lines else result
+
+
+class _DueStart(BrokerOperation):
+    """Starts the broker that another operation has stopped."""
+
+    def observe(self) -> None:
+        self._broker = find_managed_broker(self.ctx.kube, self.ctx.namespace, self.ctx.name)
+        # In check mode, the restore that the calling operation would finish must not block this plan.
+        self.uses_lease = not self.ctx.check_mode
+
+    def list_steps(self) -> list[str]:
+        broker = self._broker
+        return (
+            [f"start pod {broker_names.get_pod_name(broker.name)}"]
+            if broker and broker.is_restart_due
+            else []
+        )
+
+    def carry_out(self) -> None:
+        self.changed = True
+        if self._broker:
+            restart(self.ctx, read_members(self.ctx, must_be_healthy=False), self._broker)
 
 
 @contextlib.contextmanager

@@ -10,7 +10,7 @@ import time
 
 from ...cluster import broker_names, broker_outage, sizing, views
 from ...cluster.broker_names import CONTAINER, RESTART_ANNOTATION
-from ...cluster.managed_broker import Broker, patch_statefulset, read_broker
+from ...cluster.managed_broker import Broker, find_managed_broker, patch_statefulset, read_broker
 from ...cluster.related_objects import add_autoscaler_status
 from ...cluster.server_exit import LOG_IN_STATUS, MEMORY_HINT, explain_exit
 from ...context import ModuleContext
@@ -41,6 +41,15 @@ UNDO_SECONDS_BY_CODE = {"pod_crashing": STUCK_TIMEOUT_SECONDS, "pod_unschedulabl
 
 class StartFailed(Refused):
     """The broker's pod does not become Ready."""
+
+
+def require_managed_broker(ctx: ModuleContext) -> Broker:
+    """Return the cluster's managed broker, or raise Refused if there is none."""
+    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+    if broker is None:
+        text = f"Cannot restart the broker: cluster {ctx.name} has no broker that this collection manages."
+        raise Refused("set_missing", text, "To restart a broker of your own, delete its pod.")
+    return broker
 
 
 def require_broker(ctx: ModuleContext, name: str) -> Broker:

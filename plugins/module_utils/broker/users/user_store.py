@@ -21,6 +21,7 @@ from ...server.mqtt_records import PUBLISHED_LOGIN, TENANT, User
 from ...server.shards import format_topics
 from ..bulk_writes import write_all
 from ..members import Members
+from ..summary import show_steps
 from . import revocation
 from .ledger import correct_users, list_newer_users, update_ledger
 from .login import SECOND_USERNAME
@@ -105,9 +106,9 @@ class UserStore:
             write_all(members, ctx.waiter, raft_group, store, changed)
 
     def correct(self, ctx: ModuleContext) -> list[str]:
-        """Make the members store the corrected users, except in check mode. Return the plan lines."""
+        """Make the members store the corrected users, under the Lease. Return the plan lines."""
         lines = self.describe_corrections()
-        if ctx.announce_plan(lines):
+        if show_steps(ctx, lines):
             with report_changed_on_error(changed=True):
                 self.write_users(ctx, self.corrected, self.outdated)
         return lines

@@ -11,9 +11,10 @@ from ...aliases import Object
 from ...cluster.managed_broker import find_managed_broker
 from ...context import ModuleContext
 from ...definition.admin_credentials import decode_secret_value
-from ...errors import PcError, Refused, report_changed_on_error
-from ...operation.lock import ClusterLock, raise_if_restore_unfinished
+from ...errors import PcError, Refused
+from ...operation.operation import run_operation
 from ..members import read_members
+from ..operation import BrokerOperation
 from . import disconnect
 from .declarations import DeclaredUser, build_error, parse_declaration, validate_text
 from .login import read_superuser_names
@@ -24,7 +25,7 @@ from .user_store import read_user_store
 def apply_users(ctx: ModuleContext) -> Object:
     """Store the declared users, and return the module's result."""
     try:
-        return _apply_users(ctx)
+        return run_operation(MqttUsers(ctx))
     except PcError as error:
         if error.partial_result.get("changed") or not _is_broker_down(ctx):
             raise
@@ -32,7 +33,8 @@ def apply_users(ctx: ModuleContext) -> Object:
             f"{error.reason}: The declared MQTT users were not stored, so that the broker can be repaired"
             f" first. {error.full_message}"
         )
-    return _build_result(ctx, UserPlan([], [], [], []), [])
+    state = "planned" if ctx.check_mode else "done"
+    return {"changed": False, "state": state, "plan": [], **_describe_plan(UserPlan([], [], [], []))}
 
 
 def _is_broker_down(ctx: ModuleContext) -> bool:
@@ -42,43 +44,54 @@ def _is_broker_down(ctx: ModuleContext) -> bool:
     return False
 
 
-def _apply_users(ctx: ModuleContext) -> Object:
-    declaration = parse_declaration(ctx.params["users"])
-    with ClusterLock(ctx, "broker"):
-        raise_if_restore_unfinished(ctx)
-        members = read_members(ctx, must_be_healthy=False)
-        passwords = _read_passwords(ctx, declaration.users)
-        store, is_declared = read_user_store(members), declaration.remove_undeclared
-        plan = plan_users(passwords, store.corrected, read_superuser_names(members), is_declared)
-        desired = build_desired_users(
-            plan, passwords, store.corrected, int(ctx.kube.now()), lambda: secrets.token_hex(16)
+class MqttUsers(BrokerOperation):
+    """Makes the members store the declared users."""
+
+    def __init__(self, ctx: ModuleContext) -> None:
+        super().__init__(ctx)
+        self._declaration = parse_declaration(ctx.params["users"])
+
+    def list_steps(self) -> list[str]:
+        """Compare the declared users with the stored users."""
+        ctx, members, is_declared = self.ctx, self.members, self._declaration.remove_undeclared
+        passwords = _read_passwords(ctx, self._declaration.users)
+        store = self._store = read_user_store(members)
+        self._users = plan_users(passwords, store.corrected, read_superuser_names(members), is_declared)
+        self._desired = build_desired_users(
+            self._users, passwords, store.corrected, int(ctx.kube.now()), lambda: secrets.token_hex(16)
         )
-        revoked = list_revoked_users(passwords, store.stored, desired)
-        lines = [*store.describe_corrections(), *plan.describe()]
-        if lines:
-            read_members(ctx)  # a member that is down could miss too many writes
-        lines += store.describe_ledger(desired, is_declared)
+        self._revoked = list_revoked_users(passwords, store.stored, self._desired)
+        self._lines = [*store.describe_corrections(), *self._users.describe()]
+        self._writes_users = bool(self._lines)
+        self._lines += store.describe_ledger(self._desired, is_declared)
+        self._restart_lines = disconnect.describe_restart(ctx, members, self._revoked)
+        return self._lines + self._restart_lines
 
-        restart_lines = disconnect.describe_restart(ctx, members, revoked)
-        if ctx.announce_plan(lines + restart_lines):
-            with report_changed_on_error(changed=True):
-                store.write_ledger(ctx, desired, is_declared)
-                store.write_users(ctx, desired, revoked)
-                restart_lines = disconnect.finish_restart(ctx, members, restart_lines)
-    return _build_result(ctx, plan, lines + restart_lines, bool(restart_lines))
+    def check_steps(self) -> None:
+        """Require healthy members, because a member that is down could miss too many writes."""
+        if self._writes_users:
+            read_members(self.ctx)
+
+    def carry_out(self) -> None:
+        """Write the ledger and the users, and disconnect the clients with old credentials."""
+        self.changed = True
+        self._store.write_ledger(self.ctx, self._desired, self._declaration.remove_undeclared)
+        self._store.write_users(self.ctx, self._desired, self._revoked)
+        self._restart_lines = disconnect.finish_restart(self.ctx, self.members, self._restart_lines)
+        self.steps = self._lines + self._restart_lines
+
+    def describe(self, lines: list[str]) -> Object:
+        """Return the summary, the diff and the names of the users."""
+        verb = "would restart" if self.ctx.check_mode else "was restarted"
+        note = (
+            f" The broker {verb}, to disconnect clients with old credentials." if self._restart_lines else ""
+        )
+        return _describe_plan(self._users, note)
 
 
-def _build_result(ctx: ModuleContext, plan: UserPlan, lines: list[str], restarts: bool = False) -> Object:
-    verb = "would restart" if ctx.check_mode else "was restarted"
-    note = f" The broker {verb}, to disconnect clients with old credentials." if restarts else ""
-    return {
-        "changed": bool(lines),
-        "state": "planned" if ctx.check_mode else "done",
-        "plan": lines,
-        "summary": plan.summarize() + note,
-        "diff": [plan.build_diff()] if plan.describe() else [],
-        **plan._asdict(),
-    }
+def _describe_plan(plan: UserPlan, note: str = "") -> Object:
+    diff = [plan.build_diff()] if plan.describe() else []
+    return {"summary": plan.summarize() + note, "diff": diff, **plan._asdict()}
 
 
 def _read_passwords(ctx: ModuleContext, users: list[DeclaredUser]) -> dict[str, str]:

@@ -9,8 +9,8 @@ import time
 from dataclasses import replace
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import lineage, retention
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.act import write_marker
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.catalog import RetentionPolicy
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.run import write_marker
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.volumes import Location
 
 from tests.support.manifests import ReadableBackup, build_manifest
