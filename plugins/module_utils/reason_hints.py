@@ -1102,7 +1102,8 @@ HINT_BY_CODE = {
         "ConfigMap and run the playbook again to use that copy. Otherwise use a different backup."
     ),
     "manifest_unknown_schema": (
-        "Use the version of this collection that wrote the backup, or a newer version."
+        "Use the version of this collection that wrote the backup, or a newer version. To use an older "
+        "backup instead, set ``pc_backup_id`` to its ID."
     ),
     "manifest_too_large": (
         "Check for unusually large ConfigMaps of the members, and for many files or long file names on "

@@ -8,7 +8,6 @@ annotations. The types of everything that the collection stores are in ``records
 
 from __future__ import annotations
 
-import collections.abc
 import contextlib
 import dataclasses
 import functools
@@ -16,6 +15,7 @@ import json
 import re
 import types
 import typing as t
+from collections import abc
 
 from .aliases import Object
 
@@ -205,7 +205,7 @@ def _read(kind: t.Any, value: t.Any, skips_damage: bool) -> t.Any:
         return result
     if origin in (t.Union, types.UnionType):
         return _read_union(args, value, skips_damage)
-    if origin not in (dict, collections.abc.Mapping) and not dataclasses.is_dataclass(kind):
+    if origin not in (dict, abc.Mapping) and not dataclasses.is_dataclass(kind):
         return _read_sequence(kind, value, skips_damage)
     if not isinstance(value, dict):
         raise DamagedRecord("is not an object")

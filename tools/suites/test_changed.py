@@ -35,6 +35,7 @@ TESTS_BY_PACKAGE = {
     "monitoring": ("monitoring",),
     "nodes": (NODES,),
     "operation": ("upgrade", CORE),
+    "records": ("backup", "restore", CORE),
     "recover": ("membership", "broker"),
     "replace": ("replace", f"{NODES}/test_dead.py"),
     "report": ("evidence",),

@@ -77,17 +77,10 @@ class OpenedGroup:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Volume:
-    """The copy of one volume."""
+class StoredCopy:
+    """The part of a ``Volume`` that says where the copy is. It can be read without the rest."""
 
-    source: SourcePvc
     data: t.Mapping[str, Location]  # one entry, under the backup method's name
-    files: tuple[HashedFile, ...]
-    bytes: int  # of all files
-    tree: str = ""  # see ``FileSummary``; of all files
-    unlisted: FileSummary | None = None  # of the files that ``files`` leaves out
-    opened: t.Mapping[str, OpenedGroup] | None = None  # by raft group; None if no server opened the copy
-    grade: str = ""
 
     @property
     def storage_method(self) -> str:
@@ -98,6 +91,19 @@ class Volume:
     def location(self) -> Location:
         """Where the copy is stored."""
         return self.data.get(self.storage_method, Location())
+
+
+@dataclass(frozen=True, kw_only=True)
+class Volume(StoredCopy):
+    """The copy of one volume."""
+
+    source: SourcePvc
+    files: tuple[HashedFile, ...]
+    bytes: int  # of all files
+    tree: str = ""  # see ``FileSummary``; of all files
+    unlisted: FileSummary | None = None  # of the files that ``files`` leaves out
+    opened: t.Mapping[str, OpenedGroup] | None = None  # by raft group; None if no server opened the copy
+    grade: str = ""
 
 
 def build_volume(

@@ -20,6 +20,8 @@ from ..k8s.rbac.model import Need
 from ..k8s.storage.volume_commands import format_retain_pv_command
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import ClaimRef, patch_pv_after_owner_check
+from ..records.volumes import StoredCopy
+from ..untrusted import try_parse_record
 from .broker_pvc import filter_broker_pvcs
 from .pvc_writes import PVC_KIND
 
@@ -30,7 +32,7 @@ ORIGINAL_ANNOTATION = f"{names.KEY_PREFIX}original-reclaim-policy"
 NO_PROVISIONER = "kubernetes.io/no-provisioner"
 GRANT_HINT = "Grant this account the ClusterRole in ``docs/permissions/operator.yml``"
 OPT_OUT_HINT = "To accept the risk instead, deploy with ``pc_storage_reclaim_policy`` set to Delete."
-_PVC_REPOSITORY = re.compile(r'"repository": ?"pvc:([-a-z0-9.]+)')
+_PVC_REPOSITORY = re.compile(r"^pvc:([-a-z0-9.]+)")
 
 
 class Retention(t.NamedTuple):
@@ -71,7 +73,8 @@ def list_repository_pvcs(kube: Kube, namespace: str, name: str) -> set[str]:
     selector = f"{names.KEY_PREFIX}set={name},{names.KEY_PREFIX}backup"
     config_maps = kube.list_objects("ConfigMap", namespace, selector).items
     manifests = ((each.get("data") or {}).get("manifest.json", "") for each in config_maps)
-    return {pvc for text in manifests for pvc in _PVC_REPOSITORY.findall(text)}
+    copies = filter(None, (try_parse_record(StoredCopy, text, skips_damage=True) for text in manifests))
+    return {pvc for copy in copies for pvc in _PVC_REPOSITORY.findall(copy.location.repository)}
 
 
 def retain_repositories(kube: Kube, namespace: str, pvc_names: t.Collection[str], dry_run: bool) -> Retention:

@@ -30,7 +30,7 @@ codes:
       Run the ``backup`` playbook with ``pc_backup_verify=true``, so that the new copy is read back and verified.
   manifest_damaged:
     meaning: |
-      The backup's manifest cannot be parsed or does not match its hash. It was changed or truncated.
+      The backup's manifest cannot be parsed, does not match its hash, or has an invalid key. It was changed or truncated.
 
       *To confirm:* Read the ConfigMap that has the backup's name, and run ``sha256sum`` on its ``manifest.json``.
     hint: >-
@@ -42,7 +42,7 @@ codes:
 
       *To confirm:* See ``schema`` in ``manifest.json``.
     hint: >-
-      Use the version of this collection that wrote the backup, or a newer version.
+      Use the version of this collection that wrote the backup, or a newer version. To use an older backup instead, set ``pc_backup_id`` to its ID.
   manifest_too_large:
     meaning: |
       The backup manifest exceeds Kubernetes' size limit for a ConfigMap or an annotation.
