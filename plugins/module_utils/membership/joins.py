@@ -198,7 +198,7 @@ def choose_action_for_joining_member(
         return _start_new_member(state, record, pvc)
     membership = raft_membership.build_raft_membership(member, state.observation, state.health)
     may_start_empty = not record.seed and membership.is_known_to_have_no_vote(state.health)
-    if permit_action := empty_start.decide_permit(member, may_start_empty):
+    if permit_action := empty_start.decide_permit(state.observation, member, may_start_empty):
         return replace(permit_action, description=f"{permit_action.pod.name}  {permit_action.description}")
     if leader_problems := _check_groups_have_leaders(state):
         return steps.decide_wait_or_stop(state, *leader_problems)

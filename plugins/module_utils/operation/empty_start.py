@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from ..cluster.model import Member, Pod
+from ..cluster.model import Member, Observation, Pod
 from ..cluster.volume_guard import BLOCKED_CODE
 from .steps import WriteAction
 
@@ -20,7 +20,9 @@ class PermitAction(WriteAction):
 
 @dataclass(frozen=True)
 class GrantPermit(PermitAction):
-    """Let the pod start on an empty volume."""
+    """Let the pod start on an empty volume, as soon as it reaches one of the running members."""
+
+    peers: tuple[str, ...]  # as HOST/PORT; empty for the first member
 
 
 @dataclass(frozen=True)
@@ -38,7 +40,7 @@ def is_blocked(member: Member | None) -> bool:
     return bool(member and member.pod and member.pod.problem_code == BLOCKED_CODE and not member.raft)
 
 
-def decide_permit(member: Member, may_start_empty: bool) -> PermitAction | None:
+def decide_permit(observation: Observation, member: Member, may_start_empty: bool) -> PermitAction | None:
     """Return the next action for the member's permit; None if the pod already has what it should have."""
     pod = member.pod
     if pod is None or pod.terminating or not pod.has_volume_guard:
@@ -50,4 +52,10 @@ def decide_permit(member: Member, may_start_empty: bool) -> PermitAction | None:
         return None
     if is_blocked(member):
         return RecreateBlockedPod("recreating the pod, which has waited for the permit to start", pod)
-    return GrantPermit("permitting the member's start on an empty volume", pod)
+    return GrantPermit("permitting the member's start on an empty volume", pod, _list_peers(observation))
+
+
+def _list_peers(observation: Observation) -> tuple[str, ...]:
+    """Return the raft addresses of the members that answer."""
+    views = ((each.id, view) for each in observation.members for view in (each.raft or {}).values())
+    return tuple(sorted({view.nodes[node].replace(":", "/") for node, view in views if node in view.nodes}))

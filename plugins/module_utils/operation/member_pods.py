@@ -19,8 +19,8 @@ def change_permit(kube: Kube, namespace: str, action: PermitAction) -> None:
     if isinstance(action, RecreateBlockedPod):
         kube.delete({"kind": "Pod", "metadata": metadata})
         return
-    annotations = {PERMIT_ANNOTATION: "true" if isinstance(action, GrantPermit) else ""}
-    patch = {"metadata": metadata | {"annotations": annotations}}
+    permit = (" ".join(action.peers) or "true") if isinstance(action, GrantPermit) else ""
+    patch = {"metadata": metadata | {"annotations": {PERMIT_ANNOTATION: permit}}}
     try:
         kube.merge_patch("Pod", namespace, action.pod.name, patch)
     except PcError as error:  # the API server reports another UID as an invalid change

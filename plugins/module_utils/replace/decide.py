@@ -417,7 +417,7 @@ def _choose_action_to_start_on_new_volume(
     if empty_start.is_blocked(member) and (record.seed or membership.voter_in_groups):
         return retry_replacement(member, state, options, record, "has an empty volume, but is a raft voter")
     may_start_empty = not record.seed and membership.is_known_to_have_no_vote(state.health)
-    return empty_start.decide_permit(member, may_start_empty)
+    return empty_start.decide_permit(state.observation, member, may_start_empty)
 
 
 def _choose_action_for_missing_records(

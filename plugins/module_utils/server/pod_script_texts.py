@@ -1002,17 +1002,23 @@ exec "$@"
     "volume-guard.sh": r"""
 data=$1 permit=$2
 shift 2
-while [[ ! -s $permit ]]; do
+while :; do
 for file in "$data"/*; do
 [[ -e $file && $file != */lost+found ]] && exec "$@"
 done
-if [[ ! -e $permit ]] || ((SECONDS >= 15)); then
+if [[ -s $permit ]]; then
+read -ra peers <"$permit"
+[[ ${peers[0]} == */* ]] || exec "$@"
+for peer in "${peers[@]}"; do
+{ : <>"/dev/tcp/$peer"; } 2>/dev/null && exec "$@"
+done
+((attempts++ % 50)) || echo "volume guard: waiting until one of these peers is reachable: ${peers[*]}"
+elif [[ ! -e $permit ]] || ((SECONDS >= 15)); then
 echo "volume guard: the server does not start, because its volume is empty. Run the status playbook."
 exit 78
 fi
 sleep 0.2
 done
-exec "$@"
 """,
     "volume-state.sh": r"""
 explain_unwritable_volume() {

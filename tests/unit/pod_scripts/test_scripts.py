@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+import socket
 import subprocess
 
 import pytest
@@ -151,6 +152,19 @@ def test_member_on_an_empty_volume_waits_a_while_for_its_permit(tmp_path):
             guard.wait(0.5)
         permit.write_text("true")
         assert guard.wait(10) == 0
+
+
+def test_joining_member_starts_only_when_it_reaches_a_peer(tmp_path):
+    permit = tmp_path / ".permit"
+    command = [*pod_scripts.build_words(pod_scripts.VOLUME_GUARD, tmp_path, permit), "true"]
+    with socket.socket() as down, socket.socket() as peer:
+        for each in (down, peer):
+            each.bind(("127.0.0.1", 0))
+        permit.write_text(" ".join(f"127.0.0.1/{each.getsockname()[1]}" for each in (down, peer)))
+        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as guard:
+            assert "waiting" in guard.stdout.readline() and guard.poll() is None
+            peer.listen()
+            assert guard.wait(10) == 0
 
 
 def test_server_starts_even_if_the_script_that_delays_raft_log_purges_fails_to_start(tmp_path):

@@ -13,6 +13,9 @@ An earlier member can still crash while the next one starts. Two measures cover 
   the split-brain guard, also called the join guard. A new member then always reaches a peer. If that peer is
   the member itself, the join fails and the member exits and tries again. This works even if no playbook is
   running.
+
+A network plugin may also admit a new pod too late. The volume guard waits for that. A member without the
+guard then bootstraps alone, and starts again on a new volume if no client has written to it.
 """
 
 from __future__ import annotations
@@ -22,7 +25,7 @@ import typing as t
 
 from ...aliases import Object
 from ...cluster import members
-from ...cluster.model import GroupHealth, Health, Member, Observation, Reason
+from ...cluster.model import GroupHealth, Health, Member, Observation, Pod, Pvc, Reason
 from ...cluster.names import BOOTSTRAP_ANNOTATION, JOIN_GUARD_PEER_ID, KEY_PREFIX, get_bootstrap_replica_count
 from ...cluster.raft import has_quorum
 from ...definition import config
@@ -33,6 +36,7 @@ from ...server import toml, versions
 from ...server.profiles import Profile
 
 UNFINISHED_JOIN_CODES = ("voter_missing", "not_voter", "membership_changing")
+BOOTSTRAP_LOG_INDEXES = (0, 1)  # the entries of the first membership and of the first election
 # During the bootstrap: the names of the PVCs that should contain an earlier cluster's data, with commas.
 REUSED_PVCS_ANNOTATION = f"{KEY_PREFIX}reused-claims"
 
@@ -52,6 +56,13 @@ class FinishJoin(t.NamedTuple):
     reason: Reason
 
 
+class RestartEmpty(t.NamedTuple):
+    """Action: delete the pod and the new volume of a member that has bootstrapped alone and has no data."""
+
+    pod: Pod
+    pvc: Pvc
+
+
 class FinishBootstrap(t.NamedTuple):
     """Action: end the bootstrap by removing its temporary split-brain guard and StatefulSet annotation."""
 
@@ -63,11 +74,16 @@ class Wait(t.NamedTuple):
     blocked: bool = False
 
 
-Action: t.TypeAlias = Scale | FinishJoin | FinishBootstrap | Wait | empty_start.PermitAction
+Action: t.TypeAlias = Scale | RestartEmpty | FinishJoin | FinishBootstrap | Wait | empty_start.PermitAction
 
 
-def decide_next_action(observation: Observation, health: Health, target: int) -> Action:
-    """Return the next step of a bootstrap to ``target`` members."""
+def decide_next_action(
+    observation: Observation, health: Health, target: int, may_restart: bool = True
+) -> Action:
+    """Return the next step of a bootstrap to ``target`` members.
+
+    :param may_restart: False if ``RestartEmpty`` has not helped.
+    """
     sts, started = observation.sts, observation.members
     if sts is None or not sts.generation_observed:
         return Wait(
@@ -80,15 +96,20 @@ def decide_next_action(observation: Observation, health: Health, target: int) ->
     if earlier and not _has_raft_data(newest) and not any(member.raft for member in earlier):
         return Scale(len(earlier))
 
+    # A member that has lost its data can still join, if the members before it are a majority.
+    is_new = sts.pvc_name(newest.ordinal) not in sts.annotations.get(REUSED_PVCS_ANNOTATION, "").split(",")
     for member in started:
-        # A member that has lost its data can still join, if the members before it are a majority.
-        is_new = sts.pvc_name(member.ordinal) not in sts.annotations.get(REUSED_PVCS_ANNOTATION, "").split(
-            ","
-        )
         may_start_empty = member is newest and (is_new or 2 * len(earlier) > target)
-        if permit_action := empty_start.decide_permit(member, may_start_empty):
+        if permit_action := empty_start.decide_permit(observation, member, may_start_empty):
             return permit_action
+    if is_new and may_restart and (restart := _find_needless_cluster(earlier, newest)):
+        return restart
+    return _decide_next_join(observation, health, target)
 
+
+def _decide_next_join(observation: Observation, health: Health, target: int) -> Action:
+    started = observation.members
+    *earlier, newest = started
     if _is_join_deadlocked(earlier, newest, observation.timestamp):
         text = (
             f"Member {newest.ordinal} was interrupted while joining the raft cluster, and the join is now"
@@ -114,6 +135,19 @@ def decide_next_action(observation: Observation, health: Health, target: int) ->
 
 def _has_raft_data(member: Member) -> bool:
     return any(view.voters for view in (member.raft or {}).values())
+
+
+def _find_needless_cluster(earlier: t.Sequence[Member], newest: Member) -> RestartEmpty | None:
+    """Return the action for a newest member that has formed a second cluster without any client's write."""
+    own = (newest.raft or {}).values()
+    others = [view for member in earlier for view in (member.raft or {}).values()]
+    is_alone = bool(own) and all(
+        set(view.nodes) == {newest.id} and view.last_log in BOOTSTRAP_LOG_INDEXES for view in own
+    )
+    is_unknown = bool(others) and not any(newest.id in view.nodes for view in others)
+    if is_alone and is_unknown and newest.pod and newest.pvc and not newest.pod.terminating:
+        return RestartEmpty(newest.pod, newest.pvc)
+    return None
 
 
 def _is_join_deadlocked(earlier: t.Sequence[Member], newest: Member, now: float) -> bool:

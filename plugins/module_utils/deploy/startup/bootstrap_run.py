@@ -17,6 +17,7 @@ from ...definition.preserved_settings import ConfigFiles
 from ...definition.settings import ClusterSpec
 from ...errors import Conflict, Refused, Unreachable, retry_on_conflict
 from ...k8s.client import Kube
+from ...k8s.storage.pvc_deletion import PVC_KIND, delete_pvc_and_its_volume
 from ...observers import build_health_limits, create_observer
 from ...operation import model
 from ...operation.empty_start import PermitAction
@@ -31,7 +32,7 @@ from ...server.profiles import Profile
 from ...timing import STEP_TIMEOUT_SECONDS, STUCK_TIMEOUT_SPEC, Timing
 from ...wait import StuckDetector, poll_until_timeout
 from . import bootstrap
-from .bootstrap import Action, FinishBootstrap, FinishJoin, Scale, Wait
+from .bootstrap import Action, FinishBootstrap, FinishJoin, RestartEmpty, Scale, Wait
 
 BOOTSTRAP_SPEC: dict[str, t.Any] = {
     "wait_timeout": {"type": "int", "default": STEP_TIMEOUT_SECONDS},
@@ -40,6 +41,7 @@ BOOTSTRAP_SPEC: dict[str, t.Any] = {
 }
 FIRST_POD_SECONDS = 3.0  # for the controller to create the first pod
 JOIN_STALL_SECONDS = 10.0  # a join that makes no progress for this long was interrupted
+MAX_RESTARTS = 2  # of members that have bootstrapped alone
 START_OVER_HINT = (
     "This cluster never finished its first start. To discard its volumes and start again, run the"
     " ``destroy`` playbook with ``pc_destroy_claims=true``, then the ``deploy`` playbook."
@@ -146,6 +148,7 @@ class Bootstrap(LoopOperation[BootstrapState]):
             step_timeout=ctx.params["wait_timeout"], stuck_timeout=ctx.params["wait_patience"]
         )
         self._stuck_timer = StuckDetector[BootstrapState](self.options.stuck_timeout, _get_stuck_reason_code)
+        self._restart_count = 0
         self._restart_join_stall_timer()
 
     def _restart_join_stall_timer(self) -> None:
@@ -187,7 +190,8 @@ class Bootstrap(LoopOperation[BootstrapState]):
         if sts is None or sts.terminating:
             raise Refused("set_missing", f"StatefulSet {self.ctx.name} was deleted during its first start.")
         target = names.get_bootstrap_replica_count({"metadata": {"annotations": sts.annotations}})
-        step = bootstrap.decide_next_action(observation, health, target) if target else None
+        may_restart = self._restart_count < MAX_RESTARTS
+        step = bootstrap.decide_next_action(observation, health, target, may_restart) if target else None
         elapsed_seconds = time.monotonic() - self._started_at
         state = BootstrapState(observation, health, step, elapsed_seconds)
         return state._replace(
@@ -218,6 +222,8 @@ class Bootstrap(LoopOperation[BootstrapState]):
             self._scale_statefulset(sts, action.replicas)
         elif isinstance(action, PermitAction):
             change_permit(self.ctx.kube, self.ctx.namespace, action)
+        elif isinstance(action, RestartEmpty):
+            self._restart_on_new_volume(action)
         elif isinstance(action, FinishJoin):
             self._finish_interrupted_join(action)
         else:
@@ -242,6 +248,16 @@ class Bootstrap(LoopOperation[BootstrapState]):
                 "no earlier member answers; stopping the newest member so that it does not form a separate"
                 " cluster; it starts again when an earlier member is back"
             )
+
+    def _restart_on_new_volume(self, action: RestartEmpty) -> None:
+        kube, namespace = self.ctx.kube, self.ctx.namespace
+        self.ctx.log(f"{action.pod.name} reached no peer and has no data; starting it again on a new volume")
+        self._restart_count += 1
+        pvc = kube.get(PVC_KIND, action.pvc.name, namespace)
+        if pvc and pvc["metadata"]["uid"] == action.pvc.uid:
+            delete_pvc_and_its_volume(kube, pvc)
+            metadata = {"name": action.pod.name, "namespace": namespace, "uid": action.pod.uid}
+            kube.delete({"kind": "Pod", "metadata": metadata})
 
     def _finish_interrupted_join(self, action: FinishJoin) -> None:
         self.ctx.log(
@@ -275,7 +291,7 @@ def _get_stuck_reason_code(state: BootstrapState) -> str:
     """Return the reason code of a problem that rarely resolves by itself; empty if there is none."""
     if isinstance(state.step, Wait) and state.step.blocked:
         return state.step.reason.code
-    if isinstance(state.step, PermitAction):
+    if isinstance(state.step, (PermitAction, RestartEmpty)):
         return ""
     split_brain_codes = (reason.code for reason in state.health.reasons if reason.code == "split_brain")
     return evaluation.find_persistent_problem_code(state.health) or next(split_brain_codes, "")

@@ -55,6 +55,13 @@ def with_raft_fields(original: Member, groups: t.Container[str] = (), **fields: 
     return dataclasses.replace(original, raft=views)
 
 
+@pytest.mark.parametrize("last_log, is_restarted", [(1, True), (2, False), (None, False)])
+def test_member_that_bootstrapped_alone_starts_again_only_if_it_has_no_write(last_log, is_restarted):
+    alone = with_raft_fields(ALL_MEMBERS[2], nodes={3: "third"}, voters=(frozenset({3}),), last_log=last_log)
+    assert isinstance(decide(*TWO_MEMBERS, alone), bootstrap.RestartEmpty) == is_restarted
+    assert not isinstance(decide(*ALL_MEMBERS[:2], alone), bootstrap.RestartEmpty)  # the others count on it
+
+
 def test_bootstrap_starts_members_one_at_a_time_as_raft_confirms_them() -> None:
     assert decide(FIRST_MEMBER) == Scale(2)
     assert decide(*TWO_MEMBERS) == Scale(3)

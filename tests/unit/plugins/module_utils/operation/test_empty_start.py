@@ -79,8 +79,15 @@ def test_member_is_blocked_only_if_the_guard_ended_its_latest_start_and_it_has_n
     ],
 )
 def test_permit_lasts_only_until_the_server_answers(member, may_start_empty, expected):
-    action = decide_permit(member, may_start_empty)
+    action = decide_permit(build_cluster_observation([member]), member, may_start_empty)
     assert (type(action) if action else None) is expected
+
+
+def test_permit_names_the_members_that_answer():
+    new = build_member("new", ordinal=3)
+    observation = build_cluster_observation([HEALTHY[0], replace(HEALTHY[1], raft=None), new])
+    (peer,) = decide_permit(observation, new, True).peers
+    assert ":".join(peer.split("/")) == HEALTHY[0].raft["metadata_0"].nodes[1] and ":" not in peer
 
 
 @pytest.mark.parametrize(
