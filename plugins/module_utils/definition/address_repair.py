@@ -4,9 +4,14 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from ..aliases import Log, Object
 from ..errors import Refused, raise_first
 from ..k8s.client import Kube
+from ..k8s.rbac import table
+from ..k8s.rbac.check import require_permissions
+from ..k8s.rbac.model import Target
 from ..server.profiles import Profile
 from . import active_config, member_dns, member_services, preserved_settings
 from .settings import ClusterSpec
@@ -30,8 +35,15 @@ class AddressRepair:
         headless = self._kube.get("Service", cluster.headless_service_name, cluster.namespace)
         return member_services.has_no_selector(headless)
 
-    def check(self) -> list[Refused]:
-        """Return why a repair that is needed would fail; otherwise an empty list."""
+    def check(self, to_recreate: t.Iterable[Object] = ()) -> list[Refused]:
+        """Return why a repair that is needed would fail; otherwise an empty list.
+
+        :param to_recreate: the objects that a restore takes from its backup.
+        :raises Forbidden: this account may not write the DNS records that the cluster needs.
+        """
+        if any(map(self._needs_records, to_recreate)):
+            target = Target(self._cluster.namespace, self._cluster.name)
+            require_permissions(self._kube, target, [table.FIX_ADDRESSES])
         return member_dns.check_can_publish(self._kube, self._cluster) if self.is_needed() else []
 
     def apply(self, statefulset: Object, log: Log) -> None:
@@ -48,7 +60,7 @@ class AddressRepair:
         engine_ports = preserved_settings.list_engine_ports(profile, configs, ())
         member_dns.publish_addresses(self._kube, self._cluster, engine_ports, log, wait_for_caches=False)
 
-    def needs_records(self, saved: Object) -> bool:
+    def _needs_records(self, saved: Object) -> bool:
         """Return whether a backup's object is the headless Service of a cluster with member Services."""
         return (
             (saved["kind"], saved["metadata"]["name"]) == ("Service", self._cluster.headless_service_name)
@@ -59,7 +71,7 @@ class AddressRepair:
     def adapt_saved_service(self, service: Object, log: Log) -> Object:
         """Return a backup's Service, changed to select the pods if member Services are impossible here."""
         cluster = self._cluster
-        if not self.needs_records(service):
+        if not self._needs_records(service):
             return service
         refusals = member_dns.check_can_publish(self._kube, cluster)
         if not refusals:

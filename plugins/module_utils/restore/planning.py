@@ -22,7 +22,6 @@ from ..errors import BadInput, Refused, raise_first
 from ..k8s.namespaces import read_namespace_uid
 from ..k8s.objects import replace_pod_template
 from ..k8s.openshift import fit_statefulset_to_namespace
-from ..k8s.rbac import table
 from ..k8s.security import describe_security_context_change
 from ..observers import build_health_limits, create_observer
 from ..operation.steps import PVC_KIND
@@ -202,10 +201,9 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
             target.statefulset,
         )
         manifest = secrets_plan.manifest
-        repair = AddressRepair(ctx.kube, ctx.namespace, ctx.name, journal.replicas, profile)
-        refusals += repair.check()
-        if target.statefulset is None and any(map(repair.needs_records, manifest.objects)):
-            ctx.require_permissions(table.FIX_ADDRESSES)
+        refusals += AddressRepair(ctx.kube, ctx.namespace, ctx.name, journal.replicas, profile).check(
+            () if target.statefulset else manifest.objects
+        )
     plan = _build_plan_from_cluster_state(ctx, backup, manifest, journal, stored_journal, signer)
     if not plan.is_already_restored:
         update_lines += class_change.format_plan_lines(manifest, journal)
