@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import os
 import typing as t
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 from .aliases import Object
@@ -46,9 +46,6 @@ class Lock(t.Protocol):
     def loss_description(self) -> str:
         """How the operation lost the Lease; empty if the Lease is not lost."""
 
-    def take(self) -> None:
-        """Take the Lease, unless the operation already has it."""
-
     def hand_over(self) -> str:
         """Keep the Lease for the playbook's next task, and return the holder that the task must name."""
 
@@ -68,7 +65,7 @@ class ModuleContext:
     read_only: bool = False  # the module does not change the StatefulSet or its members
     needs: t.Sequence[Need] = ()  # the permissions to check before the first request
     warnings: list[str] = field(default_factory=list)  # from steps that several operations share
-    # The broker's failed writes during each procedure of this module run; None if a count is unknown.
+    # The broker's failed writes during each operation of this module run; None if a count is unknown.
     failed_write_counts: list[int | None] = field(default_factory=list)
     # The locks of the running operations, innermost last: one operation may run another as a step.
     locks: list[Lock] = field(default_factory=list)
@@ -82,6 +79,13 @@ class ModuleContext:
     def name(self) -> str:
         """The StatefulSet's name."""
         return str(self.params["name"])
+
+    def with_check_mode(self, check_mode: bool) -> ModuleContext:
+        """Return this context in or out of check mode. Both share the API client, lock and warnings."""
+        other = replace(self, check_mode=check_mode)
+        shared = ("kube", "profile", "object_defaults")
+        vars(other).update({name: value for name, value in vars(self).items() if name in shared})
+        return other
 
     def identify_cluster(self) -> tuple[str, str, str]:
         """Return the API server's URL, the namespace and the name. Unusable settings give an empty URL."""
@@ -173,21 +177,6 @@ class ModuleContext:
     def has_lease(self) -> bool:
         """Whether the running operation has the Lease and may write."""
         return bool(self.locks) and self.lock.is_held
-
-    def take_lease(self) -> None:
-        """Take the Lease, unless the running operation already has it.
-
-        :raises Refused: another operation has the Lease, or a restore is unfinished.
-        """
-        self.lock.take()
-
-    def announce_plan(self, lines: list[str]) -> bool:
-        """Show the plan. If it is to be carried out, take the Lease and return True."""
-        self.progress.log_changes([f"plan: {line}" for line in lines])
-        if not lines or self.check_mode:
-            return False
-        self.take_lease()
-        return True
 
     @cached_property
     def waiter(self) -> Waiter:

@@ -19,8 +19,7 @@ from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import get_claim_ref, patch_pv_after_owner_check
 from ..operation.lease_rules import format_kubernetes_microtime
 from ..operation.lock import raise_if_restore_unfinished
-from ..operation.operation import Operation, Plan, run_operation
-from ..operation.stepwise import is_operation_confirmed
+from ..operation.operation import Operation, Plan, is_operation_confirmed, run_operation
 from ..records.manifest import Manifest
 from ..records.names import BACKUP_ID_PATTERN, BackupRef
 from ..volumes.kept import list_latest_kept_volumes
@@ -76,7 +75,7 @@ class KeptStorageDeletion(Operation):
         self._found = found
         lines = [*(f"delete {storage.describe_item(name)}" for name in found), *self._warn_about_risks()]
         self.result = {"state": "done", "plan": lines, "removed": [], "warnings": storage.warnings}
-        effective_ctx = replace(ctx, check_mode=not self._is_confirmed)
+        effective_ctx = ctx.with_check_mode(not self._is_confirmed)
         effective_ctx.progress.log_changes([f"plan: {line}" for line in lines])
         if not found:
             return Plan(False, {"summary": "There is nothing to delete."})

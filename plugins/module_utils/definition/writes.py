@@ -41,4 +41,13 @@ def patch_object(kube: Kube, current: Object, planned: Object, dry_run: bool = F
         patch["spec"] = build_merge_patch(old_spec, new_spec)
     if patch:
         write = partial(kube.merge_patch, current["kind"], meta["namespace"], meta["name"], dry_run=dry_run)
-        write_unless_edited(kube, current, patch, write)
+        if current["kind"] == "Lease":  # this run has taken it since the plan was made, and keeps renewing it
+            write(
+                {
+                    "metadata": {
+                        key: value for key, value in patch["metadata"].items() if key != "resourceVersion"
+                    }
+                }
+            )
+        else:
+            write_unless_edited(kube, current, patch, write)

@@ -8,13 +8,10 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import history, names
-from ..context import ModuleContext
 from ..definition import config
 from ..definition.settings import ClusterSpec
-from ..errors import Conflict, Refused
 from ..k8s.client import Kube
 from ..k8s.pod_references import KindAndName
-from ..operation.lock import hold_lease
 
 
 def find_unused_config_copies(
@@ -48,29 +45,3 @@ def _is_outdated_config_copy(obj: Object, cluster: ClusterSpec, current: t.Conta
     """Return whether the object is an immutable ConfigMap or Secret copy of an earlier configuration."""
     kind_and_name = (obj["kind"], obj["metadata"]["name"])
     return names.is_per_revision_secret_or_config_map(obj, cluster.name) and kind_and_name not in current
-
-
-def delete_unused_config_copies(
-    ctx: ModuleContext,
-    cluster: ClusterSpec,
-    pending_template: Object | None,
-    current: t.Container[KindAndName],
-) -> list[Object]:
-    """Delete the immutable ConfigMap and Secret copies that no StatefulSet revision references.
-
-    This locks the cluster with the Lease first. A concurrent update creates its copies before it writes the
-    pod template, so those copies would briefly look unused. Return the deleted objects.
-    """
-    kube = ctx.kube
-    if not find_unused_config_copies(kube, cluster, pending_template, current):
-        return []
-
-    deleted = []
-    try:
-        with hold_lease(ctx, "prune", lease_wait_seconds=0.0):
-            for obj in find_unused_config_copies(kube, cluster, pending_template, current):
-                kube.delete(obj)
-                deleted.append(obj)
-    except (Refused, Conflict):
-        pass  # the next deployment deletes them
-    return deleted

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import copy
 import functools
 import typing as t
 from dataclasses import dataclass, field, replace
@@ -41,14 +42,14 @@ from ..k8s.openshift import wait_for_uid_range
 from ..k8s.statefulset_patch import set_annotations
 from ..k8s.tested_versions import warn_if_kubernetes_too_old
 from ..migrate import layout_1, stamp, storage_class
-from ..migrate.conversion import Conversion, finish_conversion, plan_conversion
+from ..migrate.conversion import Conversion, ConversionEnd, finish_conversion, plan_conversion
 from ..migrate.write_pause import end_write_pause
 from ..nodes import capacity_check
 from ..observers import create_observer
 from ..operation import resize_rules
-from ..operation.lock import ClusterLock, lift_block_of_killed_run
+from ..operation.lock import lift_block_of_killed_run
 from ..operation.message_watch import warn_before_stopping
-from ..operation.operation import run_operation
+from ..operation.operation import Operation, Plan, run_operation
 from ..server.shards import has_message_storage
 from ..trial.records import save_records
 from ..volumes import data_annotations, data_annotations_act, pvc_record, pvc_record_act, reclaim_policy
@@ -104,14 +105,110 @@ class DeployPlan:
         return None if self.facts.is_first_start_unfinished else self.template_change
 
 
-def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
+def deploy(ctx: ModuleContext) -> Object:
     """Validate the options, check the preconditions, write the objects that differ, and return the result."""
     if ctx.params["finish_conversion"]:
-        return {"changed": finish_conversion(ctx)}
-    deploy_plan = _build_plan(ctx)
-    has_ended_pause = deploy_plan.conversion.is_due and end_write_pause(ctx)
-    result = _carry_out(ctx, deploy_plan)
-    return _continue_conversion(ctx, deploy_plan, {**result, "changed": result["changed"] or has_ended_pause})
+        return run_operation(ConversionEnd(ctx))
+    deployment = Deployment(ctx)
+    result = run_operation(deployment)
+    return {**result, "warnings": [*result["warnings"], *_lift_eviction_block(ctx, deployment.deploy_plan)]}
+
+
+class Deployment(Operation):
+    """Writes the cluster's objects, and starts the members of a new cluster."""
+
+    name = "deploy"
+    deploy_plan: DeployPlan
+
+    def __init__(self, ctx: ModuleContext) -> None:
+        super().__init__(ctx)
+        self._given_params = copy.deepcopy(ctx.params)  # planning fills in the options that are unset
+        params = ctx.params
+        member_startup.parse_cluster_options(params)  # bad input needs no request
+        self.uses_lease = bool(params["config"] or params["statefulset"] or not params["storage"])
+
+    def plan(self) -> Plan:
+        """Dry-run every object. If none differs, also dry-run the steps that follow the writes.
+
+        :raises Refused: a precondition failed.
+        """
+        ctx = self.ctx
+        ctx.params.update(copy.deepcopy(self._given_params))
+        deploy_plan = self.deploy_plan = _build_plan(ctx)
+        if ctx.check_mode:
+            result = _preview(ctx, deploy_plan)
+            return Plan(result["changed"], result)
+        if _has_objects_to_write(ctx, deploy_plan):
+            return Plan(True, {})
+
+        dry_ctx, warning_count = ctx.with_check_mode(True), len(ctx.warnings)
+        result = _finish(dry_ctx, replace(deploy_plan, warnings=list(deploy_plan.warnings)), [])
+        # Only a real run waits until the member on an unrecorded PVC has caught up.
+        is_due = result["changed"] or result["unrecorded"]
+        if is_due or enforcement_steps.check_after_writes(dry_ctx, deploy_plan.facts):
+            del ctx.warnings[warning_count:]
+            return Plan(True, {})
+        return Plan(False, _continue_conversion(ctx, deploy_plan, result))
+
+    def prepare_lease(self) -> None:
+        """Create the namespace if it is missing, and dry-run the objects in it."""
+        ctx, deploy_plan = self.ctx, self.deploy_plan
+        deploy_plan.changes = admission_checks.create_namespace_and_dry_run_objects(
+            ctx.kube,
+            deploy_plan.changes,
+            lambda objects: _dry_run_in_new_namespace(ctx, deploy_plan, objects),
+        )
+
+    def act(self) -> Object:
+        """Write the planned objects, start the members of a new cluster, and test the NetworkPolicy."""
+        ctx, deploy_plan = self.ctx, self.deploy_plan
+        self.changed = deploy_plan.conversion.is_due and end_write_pause(ctx)
+        _apply_plan(ctx, deploy_plan)
+        revive_actions = _replace_stuck_pods_and_undo_scale_in(ctx, deploy_plan)
+        with report_changed_on_error(
+            bool(revive_actions or deploy_plan.disabled_objects)
+            or any(change.action != "unchanged" for change in deploy_plan.changes)
+        ):
+            if _should_continue_bootstrap(ctx, deploy_plan):
+                self.changed |= run_operation(bootstrap_run.Bootstrap(ctx))["changed"]
+            if deploy_plan.facts.needs_bootstrap and ctx.params["statefulset"]:
+                bootstrap_run.permit_first_start(ctx)
+        result = _finish(ctx, deploy_plan, revive_actions)
+        self.changed |= result["changed"]
+        enforcement_steps.check_after_writes(ctx, deploy_plan.facts)
+        return _continue_conversion(ctx, deploy_plan, result)
+
+
+def _has_objects_to_write(ctx: ModuleContext, deploy_plan: DeployPlan) -> bool:
+    """Return whether an object differs, or members have to be started or converted."""
+    facts = deploy_plan.facts
+    return bool(
+        any(each.action != "unchanged" for each in (*deploy_plan.changes, *deploy_plan.pvc_guard_changes))
+        or deploy_plan.disabled_objects
+        or member_services_run.list_actions(deploy_plan.cluster, facts.addresses)
+        or deploy_plan.conversion.is_due
+        or facts.is_scaled_in
+        or facts.is_first_start_unfinished
+        or (ctx.params["statefulset"] and (facts.is_first_start or facts.needs_bootstrap))
+        or (_should_continue_bootstrap(ctx, deploy_plan) and _is_bootstrapping(ctx))
+    )
+
+
+def _preview(ctx: ModuleContext, deploy_plan: DeployPlan) -> Object:
+    """Return the result of check mode."""
+    has_pause = deploy_plan.conversion.is_due and end_write_pause(ctx)
+    change = deploy_plan.deferred_template_change
+    if ctx.params["statefulset"] and deploy_plan.facts.is_first_start:
+        _test_first_image(ctx, deploy_plan, deploy_plan.statefulset_change)
+    elif change and has_message_storage(deploy_plan.cluster.profile):
+        warn_before_stopping(ctx, create_observer(ctx).observe())  # a real run warns when it stages
+    result = _finish(ctx, deploy_plan, _replace_stuck_pods_and_undo_scale_in(ctx, deploy_plan))
+    if change and change.current:
+        objects = [each.desired for each in deploy_plan.changes]
+        result["summary"] += f" {_describe_update(ctx, change.current, change.dry_run_result, objects)}"
+    if network_steps := enforcement_steps.check_after_writes(ctx, deploy_plan.facts):
+        result["summary"] += f" A real run would {network_steps[0]}."
+    return _continue_conversion(ctx, deploy_plan, {**result, "changed": result["changed"] or has_pause})
 
 
 def _continue_conversion(ctx: ModuleContext, deploy_plan: DeployPlan, result: Object) -> Object:
@@ -127,32 +224,11 @@ def _continue_conversion(ctx: ModuleContext, deploy_plan: DeployPlan, result: Ob
     return {**result, "conversion_steps": steps}
 
 
-def _carry_out(ctx: ModuleContext, deploy_plan: DeployPlan) -> Object:
-    """Write the planned objects, start the members of a new cluster, and return the result."""
-    if not ctx.check_mode:
-        _apply_plan(ctx, deploy_plan)
-    elif ctx.params["statefulset"] and deploy_plan.facts.is_first_start:
-        _test_first_image(ctx, deploy_plan, deploy_plan.statefulset_change)
-    elif deploy_plan.deferred_template_change and has_message_storage(deploy_plan.cluster.profile):
-        warn_before_stopping(ctx, create_observer(ctx).observe())  # a real run warns when it stages
-    revive_actions = _replace_stuck_pods_and_undo_scale_in(ctx, deploy_plan)
-    with report_changed_on_error(
-        bool(revive_actions or deploy_plan.disabled_objects)
-        or any(change.action != "unchanged" for change in deploy_plan.changes)
-    ):
-        started = (
-            _should_continue_bootstrap(ctx, deploy_plan)
-            and run_operation(bootstrap_run.Bootstrap(ctx))["changed"]
-        )
-        if deploy_plan.facts.needs_bootstrap and ctx.params["statefulset"] and not ctx.check_mode:
-            bootstrap_run.permit_first_start(ctx)
+def _finish(ctx: ModuleContext, deploy_plan: DeployPlan, revive_actions: list[dict[str, str]]) -> Object:
+    """Run the steps that follow the writes, record the user's choices, and return the result."""
     result = _finish_deployment_and_build_result(ctx, deploy_plan, revive_actions)
-    if ctx.check_mode and (change := deploy_plan.deferred_template_change) and change.current:
-        objects = [each.desired for each in deploy_plan.changes]
-        result["summary"] += f" {_describe_update(ctx, change.current, change.dry_run_result, objects)}"
     if note := deploy_plan.facts.class_choice.note:
         result["summary"] += f" {note}"
-    result["warnings"] += _lift_eviction_block(ctx, deploy_plan)
     if result["broker_lacks_probes"]:
         result["warnings"].append(
             "The broker gets its probes through one restart after the members', which disconnects"
@@ -170,11 +246,7 @@ def _carry_out(ctx: ModuleContext, deploy_plan: DeployPlan) -> Object:
         result["warnings"] += [
             f"{each.code}: {each.message}" for each in schedules.warn_about_suspended_schedules(ctx)
         ]
-    with report_changed_on_error(result["changed"] or started):
-        network_steps = enforcement_steps.check_after_writes(ctx, deploy_plan.facts)
-    if ctx.check_mode and network_steps:
-        result["summary"] += f" A real run would {network_steps[0]}."
-    return {**result, "changed": result["changed"] or started}
+    return result
 
 
 def _describe_update(ctx: ModuleContext, current: Object, planned: Object, objects: list[Object]) -> str:
@@ -343,9 +415,6 @@ def _dry_run_in_new_namespace(
 
 def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
     """Write all planned changes except a pod template change that needs a rolling update."""
-    deploy_plan.changes = admission_checks.create_namespace_and_dry_run_objects(
-        ctx.kube, deploy_plan.changes, lambda objects: _dry_run_in_new_namespace(ctx, deploy_plan, objects)
-    )
     # Patch the PVCs first, while the resourceVersions that were read are still current.
     apply.apply_pvc_finalizer_changes(ctx.kube, deploy_plan.pvc_guard_changes)
     staged_change = deploy_plan.deferred_template_change
@@ -394,10 +463,9 @@ def _test_first_image(ctx: ModuleContext, deploy_plan: DeployPlan, change: Objec
     from ..trial.run import ImageTrial
 
     is_recovery = bool(deploy_plan.facts.list_reusable_pvcs(cluster))  # the image has written those volumes
-    with ClusterLock(ctx, "deploy"):
-        trial = ImageTrial(ctx, facts, change.desired, image)
-        for line in trial.carry_out(is_required=not (ctx.params["allow_unknown_version"] or is_recovery)):
-            ctx.log(f"plan: {line}")
+    trial = ImageTrial(ctx, facts, change.desired, image)
+    for line in trial.carry_out(is_required=not (ctx.params["allow_unknown_version"] or is_recovery)):
+        ctx.log(f"plan: {line}")
     return trial.facts
 
 
@@ -678,10 +746,10 @@ def _prune_unused_config_copies(
             ("ConfigMap", render.build_versioned_config_map_name(cluster, facts.config_map.get("data", {})))
         )
     pending_template = {"spec": template["spec"]} if template else None
-    if ctx.check_mode:
-        unused = prune.find_unused_config_copies(ctx.kube, cluster, pending_template, current)
-    else:
-        unused = prune.delete_unused_config_copies(ctx, cluster, pending_template, current)
+    # An update creates its copies before it writes the pod template, so only the Lease's holder may delete.
+    unused = prune.find_unused_config_copies(ctx.kube, cluster, pending_template, current)
+    for obj in () if ctx.check_mode else unused:
+        ctx.kube.delete(obj)
     return [{"action": "delete", "kind": obj["kind"], "name": obj["metadata"]["name"]} for obj in unused]
 
 

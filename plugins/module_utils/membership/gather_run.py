@@ -15,11 +15,11 @@ from ..copies.seed_options import parse_discard_messages_option
 from ..definition.new_pod_check import check_member_restart
 from ..errors import Refused, report_changed_on_error
 from ..k8s.client import require_statefulset
-from ..operation.operation import run_operation
+from ..operation.operation import is_operation_confirmed, run_operation
 from ..operation.pod_specs import list_pods_left_unscheduled
 from ..operation.restart_costs import read_restart_costs
 from ..operation.steps import Action, Create, StepState
-from ..operation.stepwise import StepwiseOperation, is_operation_confirmed
+from ..operation.stepwise import StepwiseOperation
 from ..reasons import get_hint
 from ..replace.act import find_message_loss
 from ..replace.run import build_replace_options, replace_member

@@ -15,9 +15,9 @@ from ..context import ModuleContext
 from ..definition.address_repair import AddressRepair
 from ..k8s.lookups import list_api_server_cidrs_if_allowed
 from ..operation.loop import LoopResult
-from ..operation.operation import run_operation
+from ..operation.operation import is_operation_confirmed, run_operation
 from ..operation.steps import Action, StepState
-from ..operation.stepwise import StepwiseOperation, is_operation_confirmed
+from ..operation.stepwise import StepwiseOperation
 from ..volumes.data_annotations_act import try_finish_new_pvcs
 from . import hibernate
 from .restored_volumes import check_restored_volumes

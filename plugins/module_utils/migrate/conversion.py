@@ -15,6 +15,7 @@ from ..definition.settings import ClusterSpec
 from ..errors import PcError, Refused
 from ..k8s.client import require_statefulset
 from ..k8s.statefulset_patch import set_annotations
+from ..operation.operation import Operation, Plan
 from ..server.mqtt_calls import MqttClient
 from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..server.protocol import MalformedReply
@@ -110,3 +111,17 @@ def finish_conversion(ctx: ModuleContext) -> bool:
         )
         return False
     return set_annotations(ctx.kube, ctx.namespace, ctx.name, stamp.FINISHED_ANNOTATIONS, ctx.check_mode)
+
+
+class ConversionEnd(Operation):
+    """Writes the layout number in a task of its own, after the members' restarts."""
+
+    name = "deploy"
+
+    def plan(self) -> Plan:
+        """Return whether the number is due."""
+        return Plan(finish_conversion(self.ctx.with_check_mode(True)), {})
+
+    def act(self) -> Object:
+        """Write the number."""
+        return {"changed": finish_conversion(self.ctx)}

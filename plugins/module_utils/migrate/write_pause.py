@@ -18,7 +18,7 @@ from ..cluster.layout import get_layout
 from ..context import ModuleContext
 from ..errors import Conflict, report_changed_on_error
 from ..k8s.objects import get_annotations, get_desired_ordinals, get_true_condition_types
-from ..operation.lock import hold_lease
+from ..operation.operation import Operation, Plan, run_operation
 from ..operation.pod_specs import is_blocking_pod
 from ..operation.stepwise import build_member_pod_at_expected_revision
 from ..wait import describe_wait, poll_until_timeout
@@ -46,23 +46,40 @@ def end_write_pause(ctx: ModuleContext) -> bool:
 
     :raises Refused: the run that has paused the writes still has the Lease.
     """
-    statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
-    if statefulset is None or get_layout(statefulset) or not any(_read_pause(ctx, statefulset)):
-        return False
-    if ctx.check_mode:
-        ctx.warnings.append("A real run would first end the write pause that an interrupted run has left.")
-        return True
+    return bool(run_operation(WritePauseEnd(ctx))["changed"])
 
-    with hold_lease(ctx, "migrate"):
-        helpers, stopped = _read_pause(ctx, statefulset)
+
+class WritePauseEnd(Operation):
+    """Deletes the helper pods of a pause, and starts the members that they kept stopped."""
+
+    name = "migrate"
+
+    def plan(self) -> Plan:
+        """Return whether there is a pause, which only a cluster without a layout number can have."""
+        ctx = self.ctx
+        statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
+        if statefulset is None or get_layout(statefulset):
+            return Plan(False, {})
+        self._statefulset = statefulset
+        self._helpers, self._stopped = _read_pause(ctx, statefulset)
+        has_pause = bool(self._helpers or self._stopped)
+        if has_pause and ctx.check_mode:
+            ctx.warnings.append(
+                "A real run would first end the write pause that an interrupted run has left."
+            )
+        return Plan(has_pause, {})
+
+    def act(self) -> Object:
+        """End the pause."""
+        ctx, self.changed = self.ctx, True
         ctx.log("ending the write pause that an interrupted run has left")
-        for ordinal in stopped:  # first, because only the helper pods show which member was stopped
-            _create_pod(ctx, statefulset, ordinal)
-        for pod in helpers:
+        for ordinal in self._stopped:  # first, because only the helper pods show which member was stopped
+            _create_pod(ctx, self._statefulset, ordinal)
+        for pod in self._helpers:
             ctx.kube.delete({**pod, "kind": "Pod"})
-        for ordinal in stopped:
-            _start_member(ctx, statefulset, ordinal)
-    return True
+        for ordinal in self._stopped:
+            _start_member(ctx, self._statefulset, ordinal)
+        return {}
 
 
 def _read_pause(ctx: ModuleContext, statefulset: Object) -> tuple[list[Object], list[int]]:

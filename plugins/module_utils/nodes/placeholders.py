@@ -80,11 +80,10 @@ class FitCheck:
         return [PLAN_LINE] if self._is_needed else []
 
     def carry_out(self, ctx: ModuleContext) -> None:
-        """Raise Refused unless every new pod has a node. Take the Lease if that needs a placeholder."""
+        """Raise Refused unless every new pod has a node. The run must have the Lease."""
         moving = list(self._moving)
         if not self._is_needed:
             return
-        ctx.take_lease()
         try:
             for successors in self._staying.values():
                 placeholder = fit.plan_growth_in_place(successors)

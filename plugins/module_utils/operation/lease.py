@@ -156,7 +156,12 @@ class Lease:
             else:
                 released["holderIdentity"] = None
             with contextlib.suppress(PcError):  # if the release fails, the Lease expires by itself
-                self._patch_spec(released, self.release_annotations)
+                try:
+                    self._patch_spec(released, self.release_annotations)
+                except Conflict:  # its labels may have been edited since the last renewal
+                    self._check_if_lease_was_lost()
+                    if not self.lost_to:
+                        self._patch_spec(released, self.release_annotations)
 
     # Acquiring the Lease
 

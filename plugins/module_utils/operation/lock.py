@@ -16,7 +16,7 @@ from ..errors import PcError, raise_first
 from ..observers import build_health_limits, create_observer
 from ..wait import Clock, describe_wait_by_reasons, wait_until_stable
 from . import disruption_budget, helper_pods, pod_specs, service_removal
-from .lease import STALE_LEASE_WAIT_SECONDS, Lease, check_for_unfinished_restore
+from .lease import Lease, check_for_unfinished_restore
 from .lease_rules import get_version_if_free
 
 # How long a run that has restarted members waits for a healthy cluster before it leaves an inherited block.
@@ -26,42 +26,28 @@ SETTLE_SECONDS = 10.0
 class ClusterLock:
     """The lock of one operation. Inside its ``with`` block, it is ``ctx.lock``.
 
-    Nothing is written before ``take``. On exit, the lock allows evictions again and releases the Lease. An
+    Nothing is written before ``acquire``. On exit, the lock allows evictions again and releases the Lease. An
     operation that runs as a step of another operation shares that operation's Lease.
 
     A killed run may have left evictions blocked, and a member down. The next run that takes the Lease
     inherits that block, and lifts it only when the cluster is healthy.
     """
 
-    def __init__(
-        self,
-        ctx: ModuleContext,
-        operation: str,
-        blocks_evictions: bool = False,
-        lease_scope: str = "",
-        lease_wait_seconds: float = STALE_LEASE_WAIT_SECONDS,
-        stops_members: bool = False,
-    ) -> None:
+    def __init__(self, ctx: ModuleContext, operation: str, lease_scope: str = "") -> None:
         """Prepare the lock. Nothing is read or written yet.
 
         :param operation: the name that the Lease and the receipt show.
-        :param blocks_evictions: set the PodDisruptionBudget to 0 while the Lease is held.
         :param lease_scope: lock this name instead of the cluster's, for work that may overlap an operation.
-        :param lease_wait_seconds: how long to wait for another run's Lease that is no longer renewed.
-        :param stops_members: take terminating pods out of their Services. ``blocks_evictions`` implies this.
         """
         self.ctx = ctx
         self.operation = operation
-        self.blocks_evictions = blocks_evictions
-        self.stops_members = stops_members
         self._scope = lease_scope or ctx.name
-        self._wait_seconds = lease_wait_seconds
         self._lease: Lease | None = None
         self._noted_version: str | None = None
         self.follows_other_run = False  # another run may have held the Lease since ``note_lease_version``
         self._tidies_up = False  # True if this operation itself took the cluster's Lease
         self.has_inherited_block = False
-        self._is_protecting = False
+        self._blocks_evictions = self._watches_pods = False
         self._undo = contextlib.ExitStack()
 
     def __enter__(self) -> ClusterLock:
@@ -72,7 +58,7 @@ class ClusterLock:
         try:
             self._undo.__exit__(*failure)
         finally:
-            self._lease, self._is_protecting = None, False
+            self._lease = None
             self.ctx.locks.remove(self)
 
     @property
@@ -111,7 +97,7 @@ class ClusterLock:
         self._lease = self._lease or self._find_lease_of_enclosing_operation()
         if self._lease is not None:
             return
-        lease = Lease(ctx.kube, ctx.namespace, self._scope, self.operation, self._wait_seconds, ctx.log)
+        lease = Lease(ctx.kube, ctx.namespace, self._scope, self.operation, tell=ctx.log)
         lease.predecessor = predecessor
         self._lease = self._undo.enter_context(lease)
         self.follows_other_run = (
@@ -121,22 +107,20 @@ class ClusterLock:
         if self._tidies_up:
             _delete_helpers_of_killed_run(ctx)
 
-    def protect_members(self) -> None:
-        """Block evictions if the operation stops members, and otherwise lift a killed run's block."""
-        if self._is_protecting:
-            return
-        self._is_protecting = True
-        ctx, undo = self.ctx, self._undo
-        enclosing = [each for each in self._list_locks() if each is not self and each._is_protecting]
-        if any(each.blocks_evictions for each in enclosing):
-            return
-        if self.blocks_evictions:
+    def protect_members(self, blocks_evictions: bool = False, stops_members: bool = False) -> None:
+        """Prepare for the operation's writes, unless an enclosing operation has already done so.
+
+        :param blocks_evictions: set the PodDisruptionBudget to 0. Otherwise a killed run's block is lifted.
+        :param stops_members: take terminating pods out of their Services. ``blocks_evictions`` implies this.
+        """
+        ctx, undo, locks = self.ctx, self._undo, self._list_locks()
+        if blocks_evictions and not any(each._blocks_evictions for each in locks):
+            self._blocks_evictions = True
             self.has_inherited_block = undo.enter_context(block_evictions(ctx))
         elif self._tidies_up and not lift_inherited_block(ctx):
             undo.callback(lift_inherited_block, ctx)  # the cluster may be healthy by then
-        if (self.blocks_evictions or self.stops_members) and not any(
-            each.stops_members for each in enclosing
-        ):
+        if (blocks_evictions or stops_members) and not any(each._watches_pods for each in locks):
+            self._watches_pods = True
             undo.enter_context(service_removal.remove_terminating_pods_from_services(ctx))
 
     def hand_over(self) -> str:
@@ -144,11 +128,6 @@ class ClusterLock:
         lease = t.cast(Lease, self._lease)
         lease.is_handed_over = True
         return lease.holder_identity
-
-    def take(self) -> None:
-        """Take the Lease and protect the members."""
-        self.acquire()
-        self.protect_members()
 
     def _list_locks(self) -> list[ClusterLock]:
         """Return the locks of all running operations that use the same Lease."""
@@ -167,14 +146,6 @@ class ClusterLock:
         """Add annotations to the Lease when it is released. Do nothing if the Lease was not taken."""
         if self._lease is not None:
             self._lease.release_annotations.update(annotations)
-
-
-@contextlib.contextmanager
-def hold_lease(ctx: ModuleContext, operation: str, **settings: t.Any) -> t.Iterator[None]:
-    """Hold the Lease for the duration of a ``with`` block. ``settings`` are passed to ``ClusterLock``."""
-    with ClusterLock(ctx, operation, **settings) as lock:
-        lock.take()
-        yield
 
 
 def raise_if_restore_unfinished(ctx: ModuleContext) -> None:
@@ -214,7 +185,8 @@ def lift_block_of_killed_run(
     try:
         if not disruption_budget.are_evictions_blocked(ctx.kube, ctx.namespace, ctx.name):
             return True
-        with hold_lease(ctx, operation):
+        with ClusterLock(ctx, operation) as lock:
+            lock.acquire()
             return lift_inherited_block(ctx, wait_seconds)
     except PcError:
         return False

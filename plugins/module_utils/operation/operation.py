@@ -9,8 +9,14 @@ import typing as t
 
 from ..aliases import Object, ReadOnlyDict
 from ..context import ModuleContext
-from ..errors import PcError, Refused
-from .lock import ClusterLock, raise_if_restore_unfinished, read_reasons_to_keep_block
+from ..errors import BadInput, PcError, Refused
+from .lock import (
+    SETTLE_SECONDS,
+    ClusterLock,
+    lift_inherited_block,
+    raise_if_restore_unfinished,
+    read_reasons_to_keep_block,
+)
 
 
 class Plan(t.NamedTuple):
@@ -72,6 +78,20 @@ class Operation(abc.ABC):
         """
 
 
+def is_operation_confirmed(ctx: ModuleContext) -> bool:
+    """Return whether the user confirmed the operation by setting ``confirm`` to the cluster's name.
+
+    :raises BadInput: ``confirm`` is set to a different name.
+    """
+    confirmation = ctx.params["confirm"]
+    if confirmation not in ("", ctx.name):
+        hint = "Set ``pc_confirm`` to the name of the StatefulSet."
+        raise BadInput(
+            "confirm", confirmation, f"it must be the cluster's name, {ctx.name}.", hint, "not_confirmed"
+        )
+    return bool(confirmation)
+
+
 def run_operation(operation: Operation) -> Object:
     """Plan an operation, take the Lease, check the preconditions, act, and return the module's result.
 
@@ -109,12 +129,12 @@ def _plan_check_and_act(operation: Operation, lock: ClusterLock) -> Object:
     if not plan.has_changes:
         # With nothing else to do, a run takes the Lease only if it can lift a killed run's eviction block.
         if plan.evictions_blocked and not read_reasons_to_keep_block(ctx):
-            lock.take()
+            lock.acquire()
+            lift_inherited_block(ctx, SETTLE_SECONDS)
         return operation.build_preview(plan)
 
-    lock.blocks_evictions, lock.stops_members = operation.blocks_evictions, operation.stops_members
     if operation.uses_lease:
-        lock.protect_members()
+        lock.protect_members(operation.blocks_evictions, operation.stops_members)
     result = operation.act()
     operation.changed |= bool(result.get("changed"))
     return {**result, "changed": operation.changed}

@@ -14,7 +14,7 @@ from ..cluster import content, history, members, views
 from ..cluster.evaluation import evaluate_health, remove_health_problems
 from ..cluster.model import Reason
 from ..context import ModuleContext
-from ..errors import BadInput, Refused, Unreachable, raise_first
+from ..errors import Refused, Unreachable, raise_first
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.statefulset_patch import patch_without_restart
 from ..k8s.storage.pvc_deletion import delete_pvc_and_unused_volume
@@ -61,20 +61,6 @@ def read_step_options(ctx: ModuleContext) -> StepOptions:
         timing.step_timeout, ctx.profile.reconnect_seconds, timing.stable_seconds
     )
     return replace(timing, step_timeout=timeout)
-
-
-def is_operation_confirmed(ctx: ModuleContext) -> bool:
-    """Return whether the user confirmed the operation by setting ``confirm`` to the cluster's name.
-
-    :raises BadInput: ``confirm`` is set to a different name.
-    """
-    confirmation = ctx.params["confirm"]
-    if confirmation not in ("", ctx.name):
-        hint = "Set ``pc_confirm`` to the name of the StatefulSet."
-        raise BadInput(
-            "confirm", confirmation, f"it must be the cluster's name, {ctx.name}.", hint, "not_confirmed"
-        )
-    return bool(confirmation)
 
 
 def build_member_pod_at_expected_revision(

@@ -39,9 +39,9 @@ from ..membership.gather_run import run_after_moving_leaders_if_needed
 from ..observers import create_observer
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.lock import lift_block_of_killed_run
-from ..operation.operation import Operation, Plan, run_operation
+from ..operation.operation import Operation, Plan, is_operation_confirmed, run_operation
 from ..operation.steps import PV_KIND, Action, StepState
-from ..operation.stepwise import StepwiseOperation, is_operation_confirmed
+from ..operation.stepwise import StepwiseOperation
 from ..records.journal import get_backup_id_of_unfinished_restore
 from ..replace.run import build_replace_options, replace_member
 from ..replace.seed import FILL_AUTO
@@ -83,7 +83,7 @@ def recover_cluster(ctx: ModuleContext) -> Object:
     parse_discard_messages_option(ctx)  # a wrong name fails before anything is changed
 
     # An unconfirmed run only plans. Unlike real check mode, it may create and inspect volume copies for that.
-    effective_ctx = replace(ctx, check_mode=not is_operation_confirmed(ctx) or ctx.check_mode)
+    effective_ctx = ctx.with_check_mode(not is_operation_confirmed(ctx) or ctx.check_mode)
     is_terminating = is_namespace_terminating(effective_ctx.kube, ctx.namespace)
     if backup_id := _find_backup_id_of_unfinished_recovery(effective_ctx):
         result = _log_plan_and_build_result(
@@ -564,7 +564,7 @@ class SurvivorBackup(Operation):
     name = "recover"
 
     def __init__(self, recovery: Recovery, may_copy: bool) -> None:
-        super().__init__(replace(recovery.ctx, check_mode=not may_copy))
+        super().__init__(recovery.ctx.with_check_mode(not may_copy))
         self._recovery = recovery
 
     def plan(self) -> Plan:

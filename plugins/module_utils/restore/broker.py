@@ -141,7 +141,7 @@ class _MqttRestore(Operation):
     def plan(self) -> Plan:
         if not self._is_repeated and not self.ctx.check_mode:
             return Plan(True, {})  # the broker is stopped
-        result = self._run_steps(replace(self.ctx, check_mode=True))
+        result = self._run_steps(self.ctx.with_check_mode(True))
         return Plan(result["changed"], result)
 
     def act(self) -> Object:

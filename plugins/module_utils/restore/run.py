@@ -21,7 +21,6 @@ from ..k8s.lookups import read_api_server_sources
 from ..k8s.rbac import table
 from ..migrate import stamp
 from ..observers import create_observer
-from ..operation.lock import ClusterLock
 from ..operation.loop import Ending, Iteration, LoopOperation, LoopResult
 from ..operation.model import StallTracker
 from ..operation.operation import Plan, run_operation
@@ -95,10 +94,9 @@ def restore_cluster(ctx: ModuleContext) -> Object:
     ):
         return result
     try:
-        with ClusterLock(ctx, "broker"):
-            lines, warnings = restore_mqtt_service(
-                ctx, plan.manifest, plan.journal, plan.certificate, plan.is_already_restored
-            )
+        lines, warnings = restore_mqtt_service(
+            ctx, plan.manifest, plan.journal, plan.certificate, plan.is_already_restored
+        )
     except PcError as error:
         text = f"The members are restored, but the MQTT service (the broker) could not be restored. {error}"
         raise Refused(error.reason, text, error.hint, result) from error

@@ -46,7 +46,6 @@ class ImageTrial:
         if ctx.check_mode:
             known, self.facts = self.facts, self._assume_passed()
             return [] if known == self.facts else [f"test image {image} in a trial, on temporary pods"]
-        self.ctx.take_lease()
         try:
             self._run_missing_trials()
             return []

@@ -32,6 +32,7 @@ class Restart(RollingUpdate):
 
     def __init__(self, ctx: ModuleContext, ordinal: int | None = None) -> None:
         """:param ordinal: the member to restart; None means all members."""
+        validate_timing_options(ctx)
         super().__init__(ctx)
         self._ordinal = ordinal
 
@@ -47,7 +48,6 @@ class Restart(RollingUpdate):
     def observe_for_plan(self) -> Observation:
         """Read the cluster, and derive the options of the rolling update from it."""
         ctx = self.ctx
-        validate_timing_options(ctx)
         self.statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
         self.observation, self.health = stage.observe_health_after_transient_problems(
             ctx, records_installs=not ctx.check_mode
@@ -131,6 +131,7 @@ class RestartForRepair(RollingUpdate):
 
     def __init__(self, ctx: ModuleContext, ordinal: int) -> None:
         """Use the defaults for the options of a rolling update that the calling module does not have."""
+        validate_timing_options(ctx)
         defaults = {name: option.get("default") for name, option in ROLLOUT_SPEC.items()}
         super().__init__(replace(ctx, params=defaults | ctx.params))
         self._ordinal = ordinal
@@ -138,7 +139,6 @@ class RestartForRepair(RollingUpdate):
     def plan(self) -> Plan:
         """Choose the member's current pod."""
         ctx = self.ctx
-        validate_timing_options(ctx)
         self._statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
         observation = self._observation = self.observer.observe()
         self.restart_plan = restart.plan_restart(observation, str(self._ordinal), [self._ordinal])

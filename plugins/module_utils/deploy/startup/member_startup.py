@@ -32,7 +32,6 @@ from ...definition.settings import ClusterSpec
 from ...errors import Conflict, Refused, TimedOut
 from ...k8s.client import Kube
 from ...k8s.objects import get_true_condition_types
-from ...operation.lock import hold_lease
 from ...server import versions
 from ...server.profiles import PROFILES, Profile
 from ...volumes import data_annotations
@@ -44,6 +43,18 @@ CONTROLLER_TIMEOUT_SECONDS = 30.0
 NULL_VALUES = (None,)  # some API servers write an unset timestamp as null
 
 
+def parse_cluster_options(params: Options) -> ClusterSpec:
+    """Return the cluster as the options alone describe it.
+
+    :raises BadInput: a name, the number of members or the image is invalid.
+    """
+    profile = PROFILES[DEFAULT_PROFILE if params["profile"] == AUTO_PROFILE else params["profile"]]
+    cluster = settings.parse_cluster_spec(params, profile)
+    if (params["config"] or params["statefulset"]) and (image := choose_image_for_profile(params)):
+        settings.validate_image(image)
+    return cluster
+
+
 def resolve_cluster_spec(ctx: ModuleContext) -> ClusterSpec:
     """Return the cluster's names, replica count and profile, from the options and the existing cluster.
 
@@ -51,16 +62,12 @@ def resolve_cluster_spec(ctx: ModuleContext) -> ClusterSpec:
     change, unless no member has ever run.
     """
     params, requested_profile = ctx.params, ctx.params["profile"]
-    cluster = settings.parse_cluster_spec(
-        params, PROFILES[DEFAULT_PROFILE if requested_profile == AUTO_PROFILE else requested_profile]
-    )
+    cluster = parse_cluster_options(params)
     # Creating only a StorageClass must not require permission to read the StatefulSet.
     if not (params["config"] or params["statefulset"]):
         return cluster
 
     image = choose_image_for_profile(params)
-    if image:
-        settings.validate_image(image)
     statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
     cluster = replace(cluster, profile=choose_desired_profile(statefulset, requested_profile, image))
     return (
@@ -341,12 +348,8 @@ def restore_replica_count(ctx: ModuleContext, cluster: ClusterSpec) -> list[Obje
     """Scale the StatefulSet back to its full number of members.
 
     Return the entry for the module's ``actions`` result.
-
-    :raises Refused: another operation is running and may have scaled the StatefulSet on purpose.
     """
     if not ctx.check_mode:
-        with hold_lease(ctx, "deploy"):
-            ctx.kube.merge_patch(
-                "StatefulSet", cluster.namespace, cluster.name, {"spec": {"replicas": cluster.replicas}}
-            )
+        patch = {"spec": {"replicas": cluster.replicas}}
+        ctx.kube.merge_patch("StatefulSet", cluster.namespace, cluster.name, patch)
     return [{"action": "scale", "kind": "StatefulSet", "name": cluster.name}]

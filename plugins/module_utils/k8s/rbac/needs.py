@@ -63,11 +63,12 @@ def for_restore(params: Options) -> list[Need]:
 
 def for_apply(params: Options) -> list[Need]:
     """Return the needs of the parts that ``pc_apply`` is to write."""
-    needs, members = [table.PAUSE] if params.get("finish_conversion") else [], params["statefulset"]
+    members = params["statefulset"]
+    is_storage_only = params["storage"] and not (params["config"] or members)
+    needs = [] if is_storage_only else for_operation(params)
     if params["storage"]:
         needs += [table.MANAGE_STORAGE_CLASS, *_possibly(table.CREATE_STORAGE_CLASS)]
     if params["config"] or members:
-        needs += for_operation(params)
         needs += _possibly(table.APPLY_NAMESPACE) if params["create_namespace"] else []
     if members and members["network_policy"] and members["api_server_cidrs"] is None:
         needs.append(table.FIND_API_SERVER)

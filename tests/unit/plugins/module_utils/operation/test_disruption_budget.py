@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import copy
 import typing as t
 from dataclasses import replace
@@ -111,12 +112,19 @@ def observe_fake_cluster(monkeypatch):
     monkeypatch.setattr(lock, "build_health_limits", lambda _ctx: LIMITS)
 
 
+@contextlib.contextmanager
+def hold_lock(ctx: t.Any, blocks_evictions: bool) -> t.Iterator[None]:
+    with ClusterLock(ctx, "restart") as cluster_lock:
+        cluster_lock.acquire()
+        cluster_lock.protect_members(blocks_evictions)
+        yield
+
+
 def run_operation(cluster: FakeKube, blocks_evictions: bool = True) -> list[str]:
     """Run an operation that takes the Lease, and return its progress lines."""
     lines: list[str] = []
     ctx = build_context(cluster, lines)
-    with ClusterLock(ctx, "restart", blocks_evictions=blocks_evictions) as lease:
-        lease.take()
+    with hold_lock(ctx, blocks_evictions):
         if disruption_budget.PDB_KIND in cluster.objects and cluster.writable:
             assert cluster.is_blocked is blocks_evictions
     return lines
@@ -224,7 +232,7 @@ def test_pdb_left_blocked_by_an_earlier_run_is_unblocked_only_once_the_cluster_i
 ):
     monkeypatch.setattr(lock, "SETTLE_SECONDS", 0)
     cluster, lines = build_blocked_cluster(observation), []
-    with lock.hold_lease(build_context(cluster, lines), "restart", blocks_evictions=blocks_evictions):
+    with hold_lock(build_context(cluster, lines), blocks_evictions):
         assert cluster.is_blocked
         if becomes_healthy:
             cluster.observations = [HEALTHY]

@@ -67,7 +67,7 @@ class FakeKube:
 def start_operation(kube: FakeKube, operation: str) -> None:
     with ClusterLock(build_context(kube), operation) as lease:
         try:
-            lease.take()
+            lease.acquire()
         except Refused:
             assert kube.released and not lease.is_held, "a refused run must not keep the Lease"
             raise
