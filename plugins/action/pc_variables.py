@@ -19,6 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import (
     strip_backticks,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling.sizes import check_sizes
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
     ansible_compat,
     commands,
@@ -107,12 +108,12 @@ class ActionModule(ActionBase):
         """
         known, mapped = self._catalog.known, self._catalog.mapped
         raw = variable_checks.select_variables_to_check(variables, known, own)
-        raise_first(variable_checks.check_nesting(raw))
+        _reject_huge_values(raw)
         places, given = self._locate(raw), _hide_encrypted(raw)
         evaluator = evaluation.Evaluator(self._templar, self._loader, variables)
         values, failures = evaluator.evaluate(self._catalog.list_read_by_play(self._play_file, evaluator))
         rendered = {name: value for name, value in values.items() if value is not raw.get(name, value)}
-        raise_first(variable_checks.check_nesting(rendered))
+        _reject_huge_values(rendered)
         typed = [str(argument) for argument in context.CLIARGS.get("extra_vars") or ()]
         raise_first(
             [
@@ -197,11 +198,12 @@ class ActionModule(ActionBase):
         run_timer.start_with_role(self._task, variables)
         specs = self._catalog.load_role_options(role)
         given = {name: value for name, value in variables.items() if name in specs}
-        raise_first(variable_checks.check_nesting(given))
+        _reject_huge_values(given)
         evaluator = evaluation.Evaluator(self._templar, self._loader, variables)
         is_validated = getattr(parent, "_should_validate", True)
         values, failures = evaluator.evaluate(self._catalog.list_read_by_role(role, evaluator, is_validated))
         own_values = {name: value for name, value in values.items() if name in specs}
+        raise_first(check_sizes(own_values, "variable"))
         raise_first(
             [
                 *failures,
@@ -258,6 +260,12 @@ class ActionModule(ActionBase):
     @functools.cached_property
     def _user_folders(self) -> list[pathlib.Path]:
         return ignored_variables.list_user_folders(self._loader, context.CLIARGS.get("args") or ())
+
+
+def _reject_huge_values(values: t.Mapping[str, t.Any]) -> None:
+    """Raise Refused if a variable is too large or nested too deeply for the other checks."""
+    raise_first(check_sizes(values, "variable"))
+    raise_first(variable_checks.check_nesting(values))
 
 
 def _hide_encrypted(given: t.Mapping[str, t.Any]) -> dict[str, t.Any]:

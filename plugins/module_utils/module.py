@@ -15,13 +15,14 @@ from . import kubectl_commands
 from .aliases import PROGRESS_FILE_VARIABLE, Options
 from .connection import AUTH_SPEC
 from .context import CLUSTER_SPEC, ModuleContext
-from .errors import BadInput, PcError, Refused
+from .errors import BadInput, PcError, Refused, raise_first
 from .k8s.login import auth, credentials
 from .k8s.login.kubeconfig import CONTENT_PLACEHOLDER, is_content
 from .k8s.rbac.needs import ListNeeds, for_operation
 from .reasons import get_hint
 from .redact import Redactor, redact_url, sanitize_line, sanitize_result
 from .spelling.options import normalize_options
+from .spelling.sizes import check_sizes
 from .wait_reminder import remind_while_silent
 
 # A later task writes ``template`` and ``to_apply`` to the cluster unchanged. ``run_in_process`` has already
@@ -99,6 +100,9 @@ class Module(AnsibleModule):
 
     def _load_params(self) -> None:
         super()._load_params()
+        for error in check_sizes(self.params, "option")[:1]:
+            self.params = {}  # a failure returns the options, and would have to redact them
+            self.fail_json(msg=error.full_message, hint=error.hint, changed=False)
         self._normalize_params()
 
     def _normalize_params(self) -> None:
@@ -257,6 +261,7 @@ def _validate_options(spec: dict[str, t.Any], given: Options, secrets: set[str])
 
     :raises PcError: an option is invalid.
     """
+    raise_first(check_sizes(given, "option"))
     spelled, errors = normalize_options(spec, given)
     validation = ArgumentSpecValidator(spec).validate(spelled)
     secrets.update(validation._no_log_values)

@@ -12,6 +12,9 @@ from .aliases import Options
 STABLE_SECONDS = 10
 STEP_TIMEOUT_SECONDS = 900
 STUCK_TIMEOUT_SECONDS = 15
+# The limits of the broker's message retention.
+MIN_RETENTION_SECONDS = 600  # the server looks for old messages this often
+MAX_RETENTION_SECONDS = 7 * 86400  # the server deletes older messages as soon as it starts
 
 STABLE_SECONDS_SPEC: dict[str, t.Any] = {"stable_seconds": {"type": "int", "default": STABLE_SECONDS}}
 STEP_TIMEOUT_SPEC: dict[str, t.Any] = {"step_timeout": {"type": "int", "default": STEP_TIMEOUT_SECONDS}}

@@ -64,4 +64,5 @@ class Phrase(enum.StrEnum):
     WRITES_STOP = "stops all writes"
     NEEDS_ANOTHER_NODE = "needs another node "
     CAN_MOVE_TO = "can move to "
+    WAITING_FOR_LEASE = "to see whether Lease "
     NEEDS_ELECTION = "for a new leader"

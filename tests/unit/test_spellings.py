@@ -187,6 +187,7 @@ def test_module_normalizes_a_memory_size_inside_a_resources_option_given_as_json
         ("pc_health", {"wait_timeout": "soon"}, "bad_input", "wait_timeout seconds"),
         ("pc_health", {"profile": "v0.5"}, "bad_input", "profile v0_4"),
         ("pc_stage", {"config": json.loads('{"a":' * 150 + "1" + "}" * 150)}, "bad_input", "config nested"),
+        ("pc_stage", {"config": {"a": "x" * 50_000_000}}, "bad_input", "config 2 MiB"),
     ],
 )
 def test_module_given_an_invalid_size_duration_choice_or_config_fails_unchanged_and_names_the_problem(

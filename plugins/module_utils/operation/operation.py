@@ -128,7 +128,8 @@ def _plan_check_and_act(operation: Operation, lock: ClusterLock) -> Object:
         return operation.build_preview(plan)
     if not plan.has_changes:
         # With nothing else to do, a run takes the Lease only if it can lift a killed run's eviction block.
-        if plan.evictions_blocked and not read_reasons_to_keep_block(ctx):
+        # A step of another operation leaves the block to that operation.
+        if plan.evictions_blocked and ctx.locks == [lock] and not read_reasons_to_keep_block(ctx):
             lock.acquire()
             lift_inherited_block(ctx, SETTLE_SECONDS)
         return operation.build_preview(plan)

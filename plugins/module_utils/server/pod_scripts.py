@@ -13,6 +13,7 @@ import re
 import typing as t
 
 from ..aliases import Object
+from .command import Scripts, split_command
 from .pod_script_texts import TEXT_BY_FILE
 
 SHELL = "/bin/bash"
@@ -30,17 +31,6 @@ MESSAGE_RETENTION, TOPIC_REPAIR, LOST_WRITES = "message-retention", "topic-repai
 _PROBE_SCRIPTS = (MEMBER_READY, MEMBER_ALIVE, LOAD_SUBSCRIPTIONS, BROKER_ALIVE)
 START_KEY = "placement-center-broker-start"  # the raft key with the token of ``lost-writes.sh``
 EMPTY_VOLUME_EXIT_CODE = 78  # of the volume guard
-# Pod templates and backups contain these commands, so a script's number of arguments must never change.
-_ARGUMENT_COUNTS = {
-    LOG_HOLD: 5,
-    ENGINE_ROLE: 1,
-    VOLUME_GUARD: 2,
-    MESSAGE_RETENTION: 3,
-    LOST_WRITES: 4,
-    TOPIC_REPAIR: 5,
-}
-
-Scripts = dict[str, list[str]]  # a script's name -> its words in the command
 
 
 def build_words(name: str, *arguments: object) -> list[str]:
@@ -76,7 +66,7 @@ def find_probe(container: t.Mapping[str, t.Any], name: str) -> str:
 
 def get_scripts(container: t.Mapping[str, t.Any]) -> Scripts:
     """Return the scripts that precede the server's command."""
-    return _split_command(container)[0]
+    return split_command(container)[0]
 
 
 def list_names(container: t.Mapping[str, t.Any]) -> list[str]:
@@ -84,16 +74,11 @@ def list_names(container: t.Mapping[str, t.Any]) -> list[str]:
     return [*get_scripts(container), *(name for name in _PROBE_SCRIPTS if find_probe(container, name))]
 
 
-def get_server_command(container: t.Mapping[str, t.Any]) -> list[str]:
-    """Return a container's command and arguments, without the scripts."""
-    return [*_split_command(container)[1], *(container.get("args") or ())]
-
-
 def set_scripts(container: Object, scripts: Scripts) -> None:
     """Replace the scripts in a container's command."""
     container["command"] = [
         *(word for words in scripts.values() for word in words),
-        *_split_command(container)[1],
+        *split_command(container)[1],
     ]
 
 
@@ -108,11 +93,3 @@ def remove_script(container: Object, name: str) -> bool:
 def is_volume_reported_as(state: t.Literal["stalled", "deleted"], values: t.Collection[bytes]) -> bool:
     """Return whether the broker's latest start reports this state. The values' keys begin with START_KEY."""
     return any(f"{state} ".encode() + token in values for token in values)
-
-
-def _split_command(container: t.Mapping[str, t.Any]) -> tuple[Scripts, list[str]]:
-    scripts, words = {}, list(container.get("command") or ())
-    while name := next((each for each in _ARGUMENT_COUNTS if words[3:4] == [each]), ""):
-        length = 4 + _ARGUMENT_COUNTS[name]
-        scripts[name], words = words[:length], words[length:]
-    return scripts, words

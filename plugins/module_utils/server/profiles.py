@@ -11,7 +11,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field, replace
 
-from .pod_scripts import get_server_command
+from .command import get_server_command
 
 Version = tuple[int, int, int]
 

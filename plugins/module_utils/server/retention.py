@@ -11,13 +11,13 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ..timing import MAX_RETENTION_SECONDS, MIN_RETENTION_SECONDS
 from . import protocol
 from .mqtt_records import TENANT, build_request, encode_string
 from .profiles import Profile
 from .protocol import GrpcCall
 
-DEFAULT_SECONDS = 7 * 86400  # also the maximum: the server deletes older messages as soon as it starts
-MIN_SECONDS = 600  # the server looks for old messages this often
+DEFAULT_SECONDS = MAX_RETENTION_SECONDS
 UNLIMITED_SECONDS = 100 * 365 * 86400
 KEY = "placement-center-retention"
 # These system topics store the retained messages and the last wills.
@@ -34,7 +34,11 @@ def build_read_request(profile: Profile) -> GrpcCall:
 def parse_seconds(values: t.Iterable[bytes]) -> int:
     """Return the stored retention. Like the script, this ignores a value that is not valid."""
     match = _VALUE.search(b"".join(values))
-    return int(match[1]) if match and MIN_SECONDS <= int(match[1]) <= DEFAULT_SECONDS else DEFAULT_SECONDS
+    return (
+        int(match[1])
+        if match and MIN_RETENTION_SECONDS <= int(match[1]) <= DEFAULT_SECONDS
+        else DEFAULT_SECONDS
+    )
 
 
 def build_write_request(profile: Profile, seconds: int) -> GrpcCall:

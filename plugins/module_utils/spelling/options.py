@@ -14,6 +14,7 @@ import typing as t
 
 from ..aliases import Object, Options
 from ..errors import BadInput
+from ..timing import MAX_RETENTION_SECONDS, MIN_RETENTION_SECONDS
 from ..untrusted import MAX_NESTING_DEPTH, is_nested_too_deeply
 from . import durations, quantities
 
@@ -126,9 +127,7 @@ def _convert_log_level(label: str, value: t.Any) -> t.Any:
 
 
 def _convert_retention(label: str, value: t.Any) -> str:
-    from ..server.retention import DEFAULT_SECONDS, MIN_SECONDS  # few runs need the server's modules
-
-    return durations.convert_duration_with_unit(label, value, MIN_SECONDS, DEFAULT_SECONDS)
+    return durations.convert_duration_with_unit(label, value, MIN_RETENTION_SECONDS, MAX_RETENTION_SECONDS)
 
 
 def _convert_entries(label: str, value: t.Any, convert: t.Callable[[str, str, t.Any], t.Any]) -> t.Any:

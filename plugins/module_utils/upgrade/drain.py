@@ -93,7 +93,7 @@ class Drain(Restart):
         self._to_cordon = [name for name in node_names if cordon and drain.is_node_schedulable(layout, name)]
         self._has_restarts = self.blocks_evictions = bool(moves) or self.restart_plan.is_resumed
         self.result["moves"] = [move._asdict() for move in moves]
-        return Plan(self._has_restarts or bool(self._to_cordon), {})
+        return Plan(self._has_restarts or bool(self._to_cordon), {}, observation.evictions_blocked)
 
     def check(self) -> None:
         """Check the preconditions, pull the image on the destinations, and check the write rate."""

@@ -202,6 +202,7 @@ RUNS: list[tuple[str, str, str, str]] = [
         "bad_input",
         "pc_config nested",
     ),
+    ("a huge value", "pc_config: {a: " + "x" * (3 << 20) + "}", "bad_input", "pc_config 2 MiB"),
     ("a version", "pc_labels:\n  release: 1.10\n", "bad_input", "mine.yml:2:12 pc_labels.release"),
     (
         "another program's variable",

@@ -11,12 +11,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.definiti
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate import pvc_settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.command import (
+    get_server_command,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.pod_scripts import (
     ENGINE_ROLE,
     LOG_HOLD,
     VOLUME_GUARD,
     get_scripts,
-    get_server_command,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
