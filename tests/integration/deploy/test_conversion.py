@@ -21,10 +21,14 @@ from tests.integration.broker.support import (
     run_status,
     wait_for_payloads,
 )
+from tests.integration.membership.support import REAL_SERVER
 from tests.integration.support.cluster import NAME, QUICK_VARIABLES, kubectl
+from tests.integration.support.members import broker_records
 from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.messages import call_grpc, encode_field
 from tests.integration.support.playbooks import killed_runs, releases, upgrade_runs
 from tests.integration.support.playbooks.backup_runs import RESTIC, create_backup, create_repository
+from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.integration.support.playbooks.replace_runs import NO_SNAPSHOTS, read_replace_phase
 from tests.integration.support.playbooks.restore_runs import read_journal, start_restore
 from tests.integration.support.playbooks.upgrade_runs import read_annotation, read_member_versions
@@ -102,6 +106,12 @@ def test_conversion_of_0_2_0_protects_the_cluster_although_it_is_killed_at_each_
     members.env = releases.install_release(releases.THIRD, tmp_path)
     members.play_successfully("deploy", pc_probes=QUICK_VARIABLES["pc_probes"])
     members.env = {}
+    if not REAL_SERVER:  # the reference member creates no MQTT user
+        user = encode_field(1, "default") + encode_field(2, PUBLISHED[0])
+        record = broker_records.encode_bincode("default", *PUBLISHED, b"\0\1", 0)
+        call_grpc(
+            read_member_ip(members, 1), f"{broker_records.MQTT}/CreateUser", user + encode_field(3, record)
+        )
     broker = ManagedBroker.deploy(members)
     assert can_log_in(broker, PUBLISHED)
     plan = members.play_successfully("deploy", "--check").last_result("pc_apply")
