@@ -38,7 +38,7 @@ def test_replaced_member_waits_until_its_peers_admit_it(cluster):
     options = {"pc_ordinal": 3, "pc_discard": pod, "pc_fill": "join"}
     with ThreadPoolExecutor() as pool:
         run = pool.submit(members.play, "replace_member", **options)
-        wait_until(lambda: all(3 not in each for each in members.read_voters(1).values()), 180, pause=0.1)
+        wait_until(lambda: all(3 not in each for each in members.read_voters(1).values()), seconds=180)
         with keep_out(members, pod):
             wait_until(lambda: list_permitted_pods(members), seconds=120)
             time.sleep(10)
@@ -53,7 +53,9 @@ def test_first_start_without_the_volume_guard_restarts_a_member_that_has_bootstr
     assert cluster.run_module("pc_apply", wait_timeout=0, **options)["bootstrapping"]
     pod = f"{NAME}-1"
     with keep_out(cluster, pod):
-        wait_until(lambda: cluster.run_module("pc_apply", wait_timeout=1) and cluster.find("pod", pod), 120)
+        wait_until(
+            lambda: cluster.run_module("pc_apply", wait_timeout=1) and cluster.find("pod", pod), seconds=120
+        )
         logs = ("logs", pod, "-n", cluster.namespace)
         wait_until(lambda: "no cluster found" in kubectl(*logs, check=False), seconds=120)
     volume = cluster.get("pvc", f"data-{pod}")["spec"]["volumeName"]
