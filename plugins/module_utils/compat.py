@@ -27,9 +27,12 @@ def build_missing_library_error(failure: str, exc: ImportError) -> MissingLibrar
 
     :param failure: the start of the message, which says what cannot be done without the library.
     """
+    from ansible.module_utils.basic import missing_required_lib
+
     module = (exc.name or "").partition(".")[0]
     package = PIP_PACKAGE_BY_MODULE.get(module, "kubernetes")
-    return MissingLibrary(end_sentence(f"{failure}: {exc}"), _format_install_hint(package))
+    message = f"{end_sentence(f'{failure}: {exc}')} {missing_required_lib(package)}"
+    return MissingLibrary(end_sentence(message), _format_install_hint(package))
 
 
 def _format_install_hint(package: str) -> str:

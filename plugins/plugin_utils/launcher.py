@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import atexit
 import gc
 import importlib
 import io
@@ -25,6 +26,7 @@ def launch(module: str, task_action: str, packages: dict[str, str], bytecode_fol
     :param bytecode_folder: where Python keeps compiled files; None means next to the source files.
     """
     gc.set_threshold(ALLOCATIONS_PER_COLLECTION)
+    atexit.register(gc.freeze)  # the last garbage collection would visit every imported class
     sys.pycache_prefix = sys.pycache_prefix or bytecode_folder
     for name, folder in packages.items():
         package = sys.modules[name] = types.ModuleType(name)

@@ -88,7 +88,7 @@ def _locate_packages() -> dict[str, str]:
     """Return the folders of the packages from which Ansible would take a module's files."""
     packages = {"ansible_collections": str(PLUGINS_FOLDER.parents[2])}
     for name in ("ansible", COLLECTION_PACKAGE, "ansible_collections.kubernetes.core"):
-        with contextlib.suppress(ImportError):  # the one module that needs kubernetes.core reports that
+        with contextlib.suppress(ImportError):  # the module reports that kubernetes.core is missing
             packages[name] = str(importlib.import_module(name).__path__[0])
     return packages
 

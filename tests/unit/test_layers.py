@@ -185,13 +185,12 @@ IO_FILES = {
     "expand.broker_volume",
     "expand.run",
     "k8s.client",
-    "k8s.core_writer",
     "k8s.http.connections",
     "k8s.http.pod_routes",
     "k8s.http.port_forward",
-    "k8s.http.socket_relay",
     "k8s.http.transport",
     "k8s.login.auth",
+    "k8s.login.core_client",
     "k8s.login.credential_plugins",
     "k8s.login.credentials",
     "k8s.login.kubeconfig",
@@ -336,15 +335,18 @@ PURE_IMPORTS = {
     "zlib",
 }
 # ``compat`` is pure, except that it inspects the running Python.
-PYTHON_INSPECTION = ("compat", {"importlib.util", "os", "sys", "sysconfig", "tomllib"})
+PYTHON_INSPECTION = (
+    "compat",
+    {"ansible.module_utils.basic", "importlib.util", "os", "sys", "sysconfig", "tomllib"},
+)
 # The only files that may import each of these.
 IMPORTERS = {
-    "ansible.module_utils.basic": {"module"},
-    "ansible_collections.kubernetes": {"k8s.core_writer"},
+    "ansible.module_utils.basic": {"compat", "module"},
+    "ansible_collections.kubernetes": {"k8s.login.core_client"},
     "drawsvg": {"report.svg"},
     "jinja2": {"report.page"},
     "jmespath": {"cluster.custom_checks"},
-    "kubernetes": {"k8s.core_writer", "k8s.login.credential_plugins"},
+    "kubernetes": {"k8s.http.port_forward", "k8s.login.core_client"},
     "openshift_client": {"evidence.oc"},
     "cryptography": {"cluster.certificate"},
     "paho": {"operation.clients.mqtt_connection"},

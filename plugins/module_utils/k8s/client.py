@@ -433,15 +433,6 @@ class Kube:
         path = rest.build_api_path(obj["kind"], meta.get("namespace", ""), meta["name"])
         self._request_json("DELETE", path, f"delete {obj['kind']} {meta['name']}", body, missing_ok=True)
 
-    def send_request(
-        self, method: str, path: str, action: str, body: Object | None, content_type: str
-    ) -> Object | None:
-        """Send a request that another library built. Return None if a GET or DELETE finds no object.
-
-        :param action: what the request does. It follows "Cannot" in an error message.
-        """
-        return self._request_json(method, path, action, body, content_type, method in ("GET", "DELETE"))
-
     # Requests to pods
 
     def proxy(

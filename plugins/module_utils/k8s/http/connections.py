@@ -1,9 +1,14 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Opens an authenticated pool of TLS connections to the API server."""
+"""Opens a pool of TLS connections to the API server, with the credentials of a login.
+
+The Kubernetes client's own pool reads the key files again for every connection, rejects the certificates of
+older clusters, and drops the password in a proxy's URL.
+"""
 
 from __future__ import annotations
 
+import contextlib
 import os
 import socket
 import ssl
@@ -13,15 +18,10 @@ from urllib.parse import urlsplit
 
 from ... import compat
 from ...errors import PcError
-from ...redact import format_safe_excerpt
-from ..login import auth, credential_plugins, credentials, kubeconfig, proxies
+from ..login import auth, core_client, credentials, proxies
 
-try:
+with contextlib.suppress(ImportError):  # the login reports the missing library
     import urllib3
-except ImportError as exc:
-    URLLIB3_IMPORT_ERROR: ImportError | None = exc
-else:
-    URLLIB3_IMPORT_ERROR = None
 
 MAX_POOL_CONNECTIONS = 64  # concurrent requests beyond this number wait for each other
 # Firewalls forget idle connections and then silently drop their packets. TCP keepalive prevents that.
@@ -67,27 +67,15 @@ def open_connection(options: t.Mapping[str, t.Any]) -> Connection:
     :raises Unauthorized: the credential plugin timed out.
     :raises Unreachable: the connection settings are unusable.
     """
-    if URLLIB3_IMPORT_ERROR:
-        raise compat.build_missing_library_error("Cannot connect to Kubernetes", URLLIB3_IMPORT_ERROR)
-    settings = auth.read_connection_settings(options, os.environ)
-    credentials.remember_secrets(settings.list_secrets())
+    settings = auth.read_connection_settings(options, os.environ, run_plugin=True)
     try:
-        if settings.plugin_context:
-            persist = bool(auth.get_boolean_option(options, os.environ, "persist_config"))
-            settings = credential_plugins.add_plugin_credentials(settings, settings.plugin_context, persist)
-            credentials.remember_secrets(settings.list_secrets())
         pool = _create_pool(settings, _create_tls_context(settings))
         ca_cert = credentials.read_pem(settings.ca if settings.verify else None)
         return Connection(settings, pool, credentials.read_pem(settings.cert), ca_cert)
     except PcError:
         raise
     except Exception as exc:  # the libraries raise many types, and all mean unusable settings
-        raise kubeconfig.build_settings_error(
-            f"The certificates, credentials or proxy for the Kubernetes API server cannot be used: "
-            f"{format_safe_excerpt(credentials.hide_secrets(str(exc)))}",
-            f"Check the files that the kubeconfig and the K8S_AUTH variables name."
-            f" {kubeconfig.OTHER_KUBECONFIG_HINT}",
-        ) from None
+        raise core_client.build_library_error(exc) from None
 
 
 def _create_tls_context(settings: auth.ConnectionSettings) -> ssl.SSLContext:

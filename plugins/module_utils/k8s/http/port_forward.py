@@ -3,19 +3,21 @@
 """Sends HTTP requests to pods through ``pods/portforward``.
 
 The container runtime connects to the port from inside the pod's network namespace, so no NetworkPolicy
-applies. The WebSocket is opened with an ordinary request through ``Transport``. It therefore has the same
-credentials, TLS settings and HTTP proxy as every other request. websocket-client handles the frames.
+applies. The Kubernetes client's ``PortForward`` turns the WebSocket into a local socket.
+
+The client's own handshake has no timeout and drops impersonation. The WebSocket is therefore opened with an
+ordinary request through ``Transport``, with the same user, TLS settings and proxy as every other request.
 """
 
 from __future__ import annotations
 
 import base64
 import contextlib
+import functools
 import http.client
-import io
 import os
 import selectors
-import ssl
+import socket
 import threading
 import time
 import typing as t
@@ -30,165 +32,131 @@ from .transport import STREAM_CHUNK_BYTES, ConnectionLost, Transport, UpgradedRe
 
 try:
     import websocket
-except ImportError:
-    HAS_WEBSOCKET_CLIENT = False
-else:
-    HAS_WEBSOCKET_CLIENT = True
+    from kubernetes.stream.ws_client import PortForward
+except ImportError:  # the login has reported the missing library before any port-forward
+    PortForward = object  # type: ignore[assignment,misc]
 
-# In this protocol, the first byte of a message is its channel. Each channel starts with the port number.
 SUBPROTOCOL = "v4.channel.k8s.io"
-DATA_CHANNEL, ERROR_CHANNEL, PORT_NUMBER_BYTES = 0, 1, 2
 MAX_ERROR_BYTES = 1 << 16
+FRAME_TIMEOUT_SECONDS = 60.0  # for sending a WebSocket frame, and for the rest of a frame that has started
+CLOSE_TIMEOUT_SECONDS = 1.0
 # Opening a port-forward takes several round trips, so one that has answered is kept for the next request.
 MAX_IDLE_SECONDS, MAX_IDLE_PER_PORT = 10.0, 8
 # Further requests to one port wait for a busy port-forward, for at most this part of their timeout.
 MAX_BUSY_PER_PORT, MAX_WAIT_FRACTION = 4, 0.25
 
 
-class _ForwardingFailed(OSError):
-    """The container runtime has reported an error on the error channel."""
+@functools.cache
+def _open_always_ready_file() -> int:
+    return os.open(os.devnull, os.O_RDWR)
 
 
-class _UpgradedSocket:
-    """The connection of an upgraded request, with the socket methods that websocket-client calls.
-
-    Every read and write ends at ``deadline``.
-    """
+class _UpgradedConnection:
+    """An upgraded request's connection: a WebSocket for ``PortForward``, a socket for websocket-client."""
 
     def __init__(self, response: UpgradedResponse) -> None:
+        self.sock = self
+        self.closed = threading.Event()
         self._response = response.stream
         self._socket = self._response.connection.sock
         # The first frames may have arrived with the HTTP headers. They are then in this reader's buffer.
         self._reader = self._response._original_response.fp
-        self.deadline = 0.0
+        self._frames = websocket.WebSocket()
+        self._frames.sock, self._frames.connected = t.cast(t.Any, self), True
+
+    @property
+    def connected(self) -> bool:
+        """Whether the server may still send frames."""
+        return self._frames.connected
+
+    def fileno(self) -> int:
+        """Return a file descriptor for ``select``, which would not notice the bytes in a buffer."""
+        self._socket.settimeout(0)
+        try:
+            has_input = bool(self._reader.peek(1))
+        except OSError:  # TLS has no complete record yet, or the next read reports the failure
+            has_input = False
+        self._socket.settimeout(FRAME_TIMEOUT_SECONDS)
+        return _open_always_ready_file() if has_input else int(self._socket.fileno())
+
+    def recv_data_frame(self, control_frame: bool) -> tuple[int, t.Any]:
+        """Return the next frame. A lost connection is a close frame, or the client would drop unread data."""
+        try:
+            return self._frames.recv_data_frame(control_frame)
+        except (OSError, websocket.WebSocketException):
+            self._frames.connected = False
+            return websocket.ABNF.OPCODE_CLOSE, None
 
     def gettimeout(self) -> float:
-        """Return the seconds until the deadline, or raise TimeoutError if the deadline has passed."""
-        remaining_seconds = self.deadline - time.monotonic()
-        if remaining_seconds <= 0:
-            raise TimeoutError("timed out")
-        return remaining_seconds
+        """Return the timeout of ``recv`` and ``send``."""
+        return FRAME_TIMEOUT_SECONDS
 
     def recv(self, size: int) -> bytes:
         """Return at most ``size`` bytes; empty if the connection is closed."""
-        self._socket.settimeout(self.gettimeout())
         return bytes(self._reader.read1(size))
 
     def send(self, data: bytes) -> int:
-        """Send all of the data and return its length."""
-        self._socket.settimeout(self.gettimeout())
-        self._socket.sendall(data)
+        """Send the data and return its length. After a failure, the next frames have the server's reason."""
+        with contextlib.suppress(OSError, ValueError):
+            self._socket.sendall(data)
         return len(data)
-
-    def fileno(self) -> int:
-        """Return the file descriptor, for a selector."""
-        return int(self._socket.fileno())
-
-    def has_buffered_input(self) -> bool:
-        """Return whether bytes can be read at once. A selector does not notice bytes in a buffer."""
-        self._socket.settimeout(0)
-        try:
-            return bool(self._reader.peek(1))
-        except (BlockingIOError, ssl.SSLWantReadError):
-            return False
-
-    def has_input(self) -> bool:
-        """Return whether the server has sent something, or has closed the connection."""
-        with selectors.DefaultSelector() as selector:
-            selector.register(self._socket.fileno(), selectors.EVENT_READ)
-            return bool(selector.select(0))
 
     def close(self) -> None:
         """Close the connection."""
         self._response.close()
+        self.closed.set()
+
+
+class _ClosingPortForward(PortForward):
+    """The client's port-forward, whose thread would leave both sides open after an error."""
+
+    def _proxy(self) -> None:
+        with contextlib.suppress(OSError, RuntimeError, ValueError):
+            super()._proxy()
+        for port in self.local_ports.values():
+            port.python.close()
+        self.websocket.close()
+
+
+class _DeadlineSocket(socket.socket):
+    """A socket whose reads all end at ``deadline``, even if the pod keeps sending slowly."""
+
+    deadline = 0.0
+
+    def recv_into(self, *arguments: t.Any, **options: t.Any) -> int:
+        """Receive like any socket, or raise TimeoutError at the deadline."""
+        remaining_seconds = self.deadline - time.monotonic()
+        if remaining_seconds <= 0:
+            raise TimeoutError("timed out")
+        self.settimeout(remaining_seconds)
+        return super().recv_into(*arguments, **options)
 
 
 class Tunnel:
-    """One TCP connection to a port of a pod, with the socket methods that ``http.client`` calls."""
+    """One TCP connection to a port of a pod. A thread copies between ``socket`` and the WebSocket."""
 
-    def __init__(self, response: UpgradedResponse) -> None:
-        self.socket = _UpgradedSocket(response)
+    def __init__(self, response: UpgradedResponse, port: int) -> None:
+        self._port = port
+        self._forward = _ClosingPortForward(_UpgradedConnection(response), [port])
+        self.socket = socket.socket(fileno=self._forward.socket(port).detach())
         self.last_used_at = 0.0
-        self._websocket = websocket.WebSocket()
-        self._websocket.sock, self._websocket.connected = t.cast(t.Any, self.socket), True
-        self._bytes_to_skip = dict.fromkeys((DATA_CHANNEL, ERROR_CHANNEL), PORT_NUMBER_BYTES)
-        self._unread = b""
 
-    def sendall(self, data: bytes) -> None:
-        """Send bytes to the pod.
-
-        If the server has closed the WebSocket, the next read reports the reason that the server gave.
-        """
-        with contextlib.suppress(OSError, websocket.WebSocketException):
-            self._websocket.send_binary(bytes([DATA_CHANNEL]) + data)
-
-    def read(self, size: int) -> bytes:
-        """Return at most ``size`` bytes from the pod; empty if the connection has ended.
-
-        :raises _ForwardingFailed: the container runtime could not connect, or has lost the connection.
-        :raises TimeoutError: the deadline has passed.
-        """
-        while not self._unread:
-            payload = self.read_message()
-            if payload is None:
-                return b""
-            self._unread = payload
-        chunk, self._unread = self._unread[:size], self._unread[size:]
-        return chunk
-
-    def read_message(self) -> bytes | None:
-        """Return the pod's bytes in the next WebSocket message, if any; None if the connection has ended.
-
-        The errors are those of ``read``.
-        """
-        try:
-            opcode, message = self._websocket.recv_data(control_frame=True)
-        except websocket.WebSocketTimeoutException as exc:
-            raise TimeoutError("timed out") from exc
-        except websocket.WebSocketException:
-            return None
-        if opcode == websocket.ABNF.OPCODE_CLOSE:
-            return None
-        is_control = opcode in (websocket.ABNF.OPCODE_PING, websocket.ABNF.OPCODE_PONG)
-        if is_control or not message or message[0] not in self._bytes_to_skip:
-            return b""
-        channel, payload = message[0], message[1:]
-        skipped = min(self._bytes_to_skip[channel], len(payload))
-        self._bytes_to_skip[channel] -= skipped
-        if channel == ERROR_CHANNEL and payload[skipped:]:
-            # The end of the text has the cause. The beginning only repeats the pod's identifiers.
-            text = payload[skipped:].decode(errors="replace")
-            raise _ForwardingFailed(format_safe_excerpt(text.rpartition('": ')[2]))
-        return bytes(payload[skipped:])
-
-    def makefile(self, _mode: str) -> io.BufferedReader:
-        """Return a reader for one HTTP response. Closing the reader leaves the tunnel open."""
-        return io.BufferedReader(_TunnelReader(self), STREAM_CHUNK_BYTES)
-
-    def close(self) -> None:
-        """Do nothing. ``http.client`` calls this before the body of a last response has been read."""
+    def get_error(self) -> str:
+        """Return why the container runtime could not connect or has lost the connection; empty otherwise."""
+        # The end of the text has the cause. The beginning only repeats the pod's identifiers.
+        return format_safe_excerpt((self._forward.error(self._port) or "").rpartition('": ')[2])
 
     def is_reusable(self) -> bool:
         """Return whether this idle tunnel can carry another request."""
-        return time.monotonic() - self.last_used_at < MAX_IDLE_SECONDS and not self.socket.has_input()
+        with selectors.DefaultSelector() as selector:
+            selector.register(self.socket, selectors.EVENT_READ)
+            return time.monotonic() - self.last_used_at < MAX_IDLE_SECONDS and not selector.select(0)
 
-
-class _TunnelReader(io.RawIOBase):
-    """A file-like view of the bytes that a tunnel receives."""
-
-    def __init__(self, tunnel: Tunnel) -> None:
-        super().__init__()
-        self._tunnel = tunnel
-
-    def readable(self) -> bool:
-        """Return True."""
-        return True
-
-    def readinto(self, buffer: t.Any) -> int:
-        """Fill the start of the buffer, and return the number of bytes."""
-        chunk = self._tunnel.read(len(buffer))
-        buffer[: len(chunk)] = chunk
-        return len(chunk)
+    def flush_and_close(self) -> None:
+        """Wait briefly until the last bytes have been sent to the pod, and close the socket."""
+        with self.socket, contextlib.suppress(OSError):
+            self.socket.shutdown(socket.SHUT_WR)
+            self._forward.websocket.closed.wait(CLOSE_TIMEOUT_SECONDS)
 
 
 class PortForwarder:
@@ -224,18 +192,21 @@ class PortForwarder:
         try:
             try:
                 response = _start_request(tunnel, request, deadline)
-            except (ConnectionError, _ForwardingFailed):
+            except ConnectionError:
                 # The pod may have closed the connection while it was idle.
                 if idle_tunnel is None or not request.retry:
                     raise
                 tunnel.socket.close()
                 tunnel = self.open_tunnel(request.namespace, request.pod, request.port, deadline)
                 response = _start_request(tunnel, request, deadline)
-            body, is_complete = _read_body(response, request)
+            with response:
+                body, is_complete = _read_body(response, request)
+            if response.length is None and not response.chunked and tunnel.get_error():
+                raise ConnectionResetError  # a body without a length only seems to be complete
         except BaseException as exc:
             tunnel.socket.close()
             if isinstance(exc, (OSError, http.client.HTTPException)):
-                raise _build_error(request, exc) from exc
+                raise _build_error(request, exc, tunnel.get_error()) from exc
             raise
 
         if not is_complete or response.will_close or not self._keep_tunnel(request, tunnel):
@@ -267,8 +238,6 @@ class PortForwarder:
 
         :raises PortForwardUnavailable: no port-forward could be opened.
         """
-        if not HAS_WEBSOCKET_CLIENT:
-            raise PortForwardUnavailable("the Python package websocket-client is not installed", True)
         query = {"ports": str(port)}
         headers = {
             "Connection": "Upgrade",
@@ -290,7 +259,7 @@ class PortForwarder:
         except ConnectionLost as exc:
             raise PortForwardUnavailable(str(exc)) from exc
         if isinstance(response, UpgradedResponse):
-            return Tunnel(response)
+            return Tunnel(response, port)
 
         if response.status == 403:
             raise PortForwardUnavailable(
@@ -309,11 +278,14 @@ def _close_tunnels(tunnel_lists: t.Iterable[list[Tunnel]]) -> None:
 
 def _start_request(tunnel: Tunnel, request: PodRequest, deadline: float) -> http.client.HTTPResponse:
     """Send the request, and return the response as soon as its headers have arrived."""
-    tunnel.socket.deadline = deadline
-    connection = http.client.HTTPConnection("localhost", request.port)
-    connection.sock = t.cast(t.Any, tunnel)
-    connection.request(request.method, request.path, request.body, dict(request.headers))
-    return connection.getresponse()
+    # http.client closes its socket after a last response, so it gets a duplicate.
+    with _DeadlineSocket(fileno=os.dup(tunnel.socket.fileno())) as duplicate:
+        duplicate.deadline = deadline
+        duplicate.settimeout(max(0.01, deadline - time.monotonic()))
+        connection = http.client.HTTPConnection("localhost", request.port)
+        connection.sock = duplicate
+        connection.request(request.method, request.path, request.body, dict(request.headers))
+        return connection.getresponse()
 
 
 def _read_body(response: http.client.HTTPResponse, request: PodRequest) -> tuple[bytes, bool]:
@@ -335,12 +307,12 @@ def _read_body(response: http.client.HTTPResponse, request: PodRequest) -> tuple
     return bytes(body), False
 
 
-def _build_error(request: PodRequest, exc: Exception) -> Unreachable:
+def _build_error(request: PodRequest, exc: Exception, runtime_error: str) -> Unreachable:
     """Return the error for a failed exchange, in the words that the pod proxy has for the same failure."""
     if isinstance(exc, TimeoutError):
         detail = "Read timed out"
-    elif isinstance(exc, _ForwardingFailed):
-        detail = str(exc)
+    elif runtime_error:
+        detail = runtime_error
     elif isinstance(exc, (OSError, http.client.IncompleteRead)):
         detail = "unexpected EOF"
     else:

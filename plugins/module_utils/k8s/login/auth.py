@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Work out the connection settings from the options, the environment, the kubeconfig and the pod's account.
 
-Options and ``K8S_AUTH_*`` variables have kubernetes.core's names. A kubeconfig is read as in kubectl.
+kubernetes.core's client combines them. This file corrects the client's input where the client would choose
+another cluster or user than kubectl, and adds what the client drops: impersonation and passwords.
 """
 
 from __future__ import annotations
@@ -13,13 +14,13 @@ import os
 import typing as t
 from urllib.parse import quote, urlsplit
 
-from ...aliases import ReadOnlyDict
+from ...aliases import Object, ReadOnlyDict
 from ...errors import BadInput, Refused
 from ...redact import Redactor
-from . import kubeconfig, proxies
+from . import core_client, credential_plugins, credentials, kubeconfig, proxies
 from .kubeconfig import REFETCH_KUBECONFIG_HINT, Context, Document, Entry, build_settings_error
 
-# An option's alias in kubernetes.core. Environment variables may use either name.
+# An option's alias, which is also its name inside kubernetes.core. Environment variables may use either name.
 OPTION_ALIASES = {
     "validate_certs": "verify_ssl",
     "ca_cert": "ssl_ca_cert",
@@ -27,6 +28,7 @@ OPTION_ALIASES = {
     "client_key": "key_file",
 }
 PROXY_HEADER_OPTIONS = ("proxy_basic_auth", "basic_auth", "user_agent")
+AUTHORITY_KEYS = ("certificate-authority", "certificate-authority-data")
 SERVICE_ACCOUNT_FOLDER = "/var/run/secrets/kubernetes.io/serviceaccount"
 # The names under which a pod reaches its own cluster's API server.
 IN_CLUSTER_HOST_NAMES = (
@@ -34,7 +36,6 @@ IN_CLUSTER_HOST_NAMES = (
     "kubernetes.default.svc",
     "kubernetes.default.svc.cluster.local",
 )
-PLUGIN_KEYS = ("exec", "auth-provider")  # fields of a kubeconfig user that obtain credentials on demand
 
 # Keys that only look secret: client-key is a path, and auth-provider also contains public values.
 _NON_SECRET_KEYS = ("client-key", "auth-provider")
@@ -99,8 +100,6 @@ class ConnectionSettings(t.NamedTuple):
         secrets = {self.token}
         for pair in (self.basic_auth, *proxy_credentials):
             secrets |= {pair.partition(":")[2], base64.b64encode(pair.encode()).decode()}
-        if self.plugin_context:
-            secrets |= find_kubeconfig_secrets(self.plugin_context.user.fields)
         return secrets - {""}
 
 
@@ -137,11 +136,16 @@ def may_use_pod_account(options: ReadOnlyDict, env: ReadOnlyDict) -> bool:
     )
 
 
-def read_connection_settings(options: ReadOnlyDict, env: ReadOnlyDict) -> ConnectionSettings:
-    """Return the connection settings. This runs no credential plugin and sends no request.
+def read_connection_settings(
+    options: ReadOnlyDict, env: ReadOnlyDict, run_plugin: bool = False
+) -> ConnectionSettings:
+    """Return the connection settings, and remember their secrets. This sends no request to the API server.
 
+    :param run_plugin: obtain credentials from the kubeconfig's credential plugin, if it has one.
     :raises BadInput: an option is empty, or ``K8S_AUTH_HOST`` would override the chosen cluster.
+    :raises MissingLibrary: kubernetes.core or the Kubernetes client is not installed.
     :raises Refused: the settings are ambiguous, or contain a value that cannot be sent.
+    :raises Unauthorized: the credential plugin timed out.
     :raises Unreachable: the kubeconfig is missing or unusable.
     """
 
@@ -150,46 +154,89 @@ def read_connection_settings(options: ReadOnlyDict, env: ReadOnlyDict) -> Connec
 
     _check_cluster_options(options, env)
     context = _select_context(options, env)
-    cluster, user = context.cluster, context.user
-    address = get_text("host") or cluster.get_text("server")
-    host = _parse_server_url(address)
-    # A plain HTTP connection has no use for the kubeconfig's certificates, so they need not exist.
-    tls_cluster, tls_user = (cluster, user) if host.startswith("https") else (Entry(), Entry())
-    verify = get_boolean_option(options, env, "validate_certs")
+    address = get_text("host") or context.cluster.get_text("server")
+    host = _parse_server_url(address)  # without an address, the client would connect to localhost
+    proxy_url = context.cluster.get_text("proxy-url")
     settings = ConnectionSettings(
         host,
-        verify=not cluster.get_boolean("insecure-skip-tls-verify") if verify is None else verify,
-        tls_server_name=cluster.get_text("tls-server-name"),
-        ca=get_text("ca_cert") or tls_cluster.get_pem("certificate-authority"),
-        cert=get_text("client_cert") or tls_user.get_pem("client-certificate"),
-        key=get_text("client_key") or tls_user.get_pem("client-key"),
-        impersonation=_read_impersonation(options, env, user),
-        proxy=proxies.choose_proxy(
-            host, get_text("proxy"), get_text("no_proxy"), cluster.get_text("proxy-url"), env
-        ),
+        impersonation=_read_impersonation(options, env, context.user),
+        proxy=proxies.choose_proxy(host, get_text("proxy"), get_text("no_proxy"), proxy_url, env),
         proxy_headers=_read_proxy_headers(options, env),
     )
-    if verify is None and not settings.verify and _has_authority(tls_cluster):
-        raise build_settings_error(
-            f"Kubeconfig {cluster.document.label} has both a certificate authority and"
-            " insecure-skip-tls-verify, so the API server's certificate would not be checked.",
-            "Remove insecure-skip-tls-verify from the kubeconfig. To connect without the check, set"
-            " ``K8S_AUTH_VERIFY_SSL=false``.",
-        )
-    settings = _add_credentials(settings, options, env, context)
-    has_credentials = settings.token or settings.basic_auth or settings.plugin_context
-    if "://" not in address and (has_credentials or _has_authority(cluster)):
+    given: Object = {alias: get_text(name) or None for name, alias in OPTION_ALIASES.items()}
+    given["verify_ssl"] = get_boolean_option(options, env, "validate_certs")
+    given["api_key"] = clean_token(get_text("api_key"), _describe_origin(options, "api_key")) or None
+    cluster = _build_cluster_fields(context.cluster, host, given)
+    user = _build_user_fields(context.user, host, given)
+
+    has_token = given["api_key"] or user.keys() & {"token", "tokenFile"}
+    if not has_token:
+        has_cert = given["cert_file"] or user.keys() & {"client-certificate", "client-certificate-data"}
+        settings = _choose_login_without_token(settings, options, env, context, bool(has_cert))
+    has_credentials = has_token or settings.basic_auth or settings.plugin_context
+    if "://" not in address and (has_credentials or _has_authority(context.cluster)):
         address = host.removeprefix("http://")
         raise build_settings_error(
             f"The API server's address {address} has no scheme, so the requests and their credentials would"
             " not be encrypted.",
             f"Set the server in the kubeconfig, or K8S_AUTH_HOST, to https://{address}.",
         )
+
+    credentials.remember_secrets(settings.list_secrets())
+    if settings.plugin_context and run_plugin and not settings.missing_credentials:
+        persist = bool(get_boolean_option(options, env, "persist_config"))
+        login, problem = credential_plugins.log_in(given, cluster, user, context, persist)
+        origin = "the kubeconfig's credential plugin"
+    else:
+        login, problem = core_client.log_in(given, cluster, user), settings.missing_credentials
+        label = context.user.document.label
+        origin = f"file {user['tokenFile']}" if "tokenFile" in user else f"kubeconfig {label}"
+    settings = settings._replace(
+        **login._replace(token=clean_token(login.token, origin))._asdict(),
+        missing_credentials=problem,
+        is_auto_renewed=bool(settings.plugin_context) or "tokenFile" in user,
+    )
+    credentials.remember_secrets(settings.list_secrets())
     return settings
 
 
+def _build_cluster_fields(cluster: Entry, host: str, given: ReadOnlyDict) -> Object:
+    """Return the checked fields of the cluster for the client, without those that the options override."""
+    fields = {key: value for key, value in cluster.fields.items() if value and key not in AUTHORITY_KEYS}
+    is_insecure = given["verify_ssl"] is None and cluster.get_boolean("insecure-skip-tls-verify")
+    fields |= {"server": host, "insecure-skip-tls-verify": is_insecure}
+    fields["tls-server-name"] = cluster.get_text("tls-server-name")
+    if not host.startswith("https"):  # plain HTTP has no use for certificates, so they need not exist
+        return fields
+    if is_insecure and _has_authority(cluster):
+        raise build_settings_error(
+            f"Kubeconfig {cluster.document.label} has both a certificate authority and"
+            " insecure-skip-tls-verify, so the API server's certificate would not be checked.",
+            "Remove insecure-skip-tls-verify from the kubeconfig. To connect without the check, set"
+            " ``K8S_AUTH_VERIFY_SSL=false``.",
+        )
+    return fields if given["ssl_ca_cert"] else fields | cluster.get_pem_field("certificate-authority")
+
+
+def _build_user_fields(user: Entry, host: str, given: ReadOnlyDict) -> Object:
+    """Return the user's checked certificate and token for the client, unless the options override them."""
+    fields: Object = {}
+    for key, alias in (("client-certificate", "cert_file"), ("client-key", "key_file")):
+        if host.startswith("https") and not given[alias]:
+            fields |= user.get_pem_field(key)
+    if given["api_key"]:
+        return fields
+    # kubectl prefers the file, in which the token is renewed. The client would prefer the token.
+    token, path = user.get_text("token").strip(), user.get_path("tokenFile")
+    if path and (not token or os.path.isfile(path)):
+        description = f"File {path}, the tokenFile in kubeconfig {user.document.label},"
+        if kubeconfig.read_file(path, description, REFETCH_KUBECONFIG_HINT).strip():
+            return fields | {"tokenFile": path}
+    return fields | {"token": token} if token else fields
+
+
 def _has_authority(cluster: Entry) -> bool:
-    return any(map(cluster.get_text, ("certificate-authority", "certificate-authority-data")))
+    return any(map(cluster.get_text, AUTHORITY_KEYS))
 
 
 def clean_token(token: str, origin: str) -> str:
@@ -336,30 +383,23 @@ def _parse_server_url(url: str) -> str:
     return parts._replace(netloc=parts.netloc.rpartition("@")[2]).geturl()
 
 
-def _add_credentials(
-    settings: ConnectionSettings, options: ReadOnlyDict, env: ReadOnlyDict, context: Context
+def _choose_login_without_token(
+    settings: ConnectionSettings, options: ReadOnlyDict, env: ReadOnlyDict, context: Context, has_cert: bool
 ) -> ConnectionSettings:
-    """Add the first credentials that are set: those of the options, and then those of the kubeconfig."""
-    if token := str(get_option(options, env, "api_key") or "").strip():
-        return settings._replace(token=clean_token(token, _describe_origin(options, "api_key")))
-    username, password = (get_option(options, env, name) for name in ("username", "password"))
-    user, label = context.user, context.user.document.label
-    token, token_path = user.get_text("token").strip(), user.get_path("tokenFile")
-    if token_path and (not token or os.path.isfile(token_path)):
-        description = f"File {token_path}, the tokenFile in kubeconfig {label},"
-        data = kubeconfig.read_file(token_path, description, REFETCH_KUBECONFIG_HINT)
-        if file_token := clean_token(kubeconfig.decode_text(data, description), f"file {token_path}"):
-            return settings._replace(token=file_token, is_auto_renewed=True)
-    if token:
-        return settings._replace(token=clean_token(token, f"kubeconfig {label}"))
-
-    for key in PLUGIN_KEYS:
+    """Return the settings with the user's credential plugin, or else with a password."""
+    user = context.user
+    for key in credential_plugins.PLUGIN_KEYS:
         if not isinstance(user.fields.get(key) or {}, t.Mapping):
             raise user.build_type_error(key, "a mapping")
     # kubectl does not run an exec plugin if the user has a client certificate.
-    if user.fields.get("auth-provider") or (user.fields.get("exec") and not settings.cert):
-        return settings._replace(plugin_context=context, is_auto_renewed=True)
-    username, password = username or user.get_text("username"), password or user.get_text("password")
+    if user.fields.get("auth-provider") or (user.fields.get("exec") and not has_cert):
+        credentials.remember_secrets(find_kubeconfig_secrets([user.fields, context.cluster.fields]))
+        problem = credential_plugins.describe_missing_command(context)
+        return settings._replace(plugin_context=context, missing_credentials=problem)
+    # kubernetes.core accepts the options username and password, but never sends them.
+    username, password = (
+        get_option(options, env, name) or user.get_text(name) for name in ("username", "password")
+    )
     if username and password:
         return settings._replace(basic_auth=f"{username}:{password}")
     if context.missing_user:

@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read kubeconfig files as kubectl does. Every part of the collection that needs a kubeconfig uses this file.
+"""Chooses and checks a kubeconfig's context as kubectl does, before the Kubernetes client loads it.
+
+The client alone would take the last file's current context, read a quoted "false" as true, and reject files
+that kubectl accepts. Action plugins also read kubeconfigs here, without the time to import the client.
 
 No error message quotes the content of a kubeconfig, because any line may contain a token.
 """
@@ -87,28 +90,28 @@ class Entry(t.NamedTuple):
         path = self.get_text(key)
         return path and os.path.abspath(os.path.join(self.document.folder, path))
 
-    def get_pem(self, key: str) -> str | bytes | None:
-        """Return a certificate or key as content (bytes) or as a path, or None if it is not set."""
+    def get_pem_field(self, key: str) -> dict[str, str]:
+        """Return the checked field with a certificate or key, as data or as an absolute path; {} if unset."""
         label = self.document.label
-        pem: str | bytes
-        if encoded := "".join(self.get_text(f"{key}-data").split()):
-            location = f"{key}-data in kubeconfig {label}"
+        if value := "".join(self.get_text(f"{key}-data").split()):
+            key = f"{key}-data"
+            location = f"{key} in kubeconfig {label}"
             try:
-                pem = content = base64.b64decode(encoded, validate=True)
+                content = base64.b64decode(value, validate=True)
             except ValueError:
                 raise build_settings_error(
                     f"{location} is not valid base64.", REFETCH_KUBECONFIG_HINT
                 ) from None
-        elif pem := self.get_path(key):
-            location = f"File {pem}, the {key} in kubeconfig {label},"
-            content = read_file(pem, location, REFETCH_KUBECONFIG_HINT)
+        elif value := self.get_path(key):
+            location = f"File {value}, the {key} in kubeconfig {label},"
+            content = read_file(value, location, REFETCH_KUBECONFIG_HINT)
         else:
-            return None
+            return {}
         if b"-----BEGIN" not in content:
             raise build_settings_error(
                 f"{location} is not a certificate or key in PEM format.", REFETCH_KUBECONFIG_HINT
             )
-        return pem
+        return {key: value}
 
     def build_type_error(self, key: str, expected: str) -> Unreachable:
         """Return the error for a field whose value has the wrong type."""
@@ -178,7 +181,7 @@ def parse_kubeconfig(data: bytes, label: str) -> ReadOnlyDict:
 
 def _parse_first_yaml_document(text: str, label: str) -> object:
     try:
-        import yaml  # imported late: a connection with host and api_key does not need PyYAML
+        import yaml  # imported late, so that a missing library is reported like any other error
     except ImportError as exc:
         raise compat.build_missing_library_error(f"Cannot read kubeconfig {label}", exc) from exc
 

@@ -7,11 +7,11 @@ from __future__ import annotations
 import contextlib
 import socket
 import ssl
+import time
 import typing as t
 
 from ...k8s.client import Kube
 from ...k8s.http.pod_request import PortForwardUnavailable
-from ...k8s.http.socket_relay import forward_unix_socket
 from .model import ProbeDisconnected, ProbeFailure, ProbeUnusable
 
 ANSWER_TIMEOUT_SECONDS = 15.0
@@ -20,15 +20,16 @@ ANSWER_TIMEOUT_SECONDS = 15.0
 @contextlib.contextmanager
 def open_stream(kube: Kube, namespace: str, pod: str, port: int, has_tls: bool) -> t.Iterator[socket.socket]:
     """Yield a connection to the pod's port, or raise ProbeFailure."""
+    try:
+        deadline = time.monotonic() + kube.request_timeout
+        tunnel = kube.pod_router.get_forwarder().open_tunnel(namespace, pod, port, deadline)
+    except PortForwardUnavailable as error:
+        failure = ProbeUnusable if error.is_permanent else ProbeDisconnected
+        raise failure(f"Cannot forward a port of pod {namespace}/{pod}: {error}.") from error
     with contextlib.ExitStack() as stack:
-        try:
-            path = stack.enter_context(forward_unix_socket(kube, namespace, pod, port))
-        except PortForwardUnavailable as error:
-            failure = ProbeUnusable if error.is_permanent else ProbeDisconnected
-            raise failure(f"Cannot forward a port of pod {namespace}/{pod}: {error}.") from error
-        stream = stack.enter_context(socket.socket(socket.AF_UNIX))
+        stack.callback(tunnel.flush_and_close)
+        stream = stack.enter_context(tunnel.socket.dup())  # the caller may close its socket at any time
         stream.settimeout(ANSWER_TIMEOUT_SECONDS)
-        stream.connect(path)
         yield stack.enter_context(_start_tls(stream, f"port {port} of pod {pod}")) if has_tls else stream
 
 

@@ -82,12 +82,21 @@ def test_a_missing_library_is_reported_with_its_install_command(
 def test_error_for_missing_urllib3_suggests_installing_the_kubernetes_package(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(
-        connections, "URLLIB3_IMPORT_ERROR", ModuleNotFoundError("No module named 'urllib3'", name="urllib3")
-    )
+    for name in [name for name in sys.modules if name.partition(".")[0] == "kubernetes"]:
+        monkeypatch.delitem(sys.modules, name)
+    hide_module("urllib3", monkeypatch)
     with pytest.raises(MissingLibrary, match="urllib3") as caught:
         transport.Transport({"host": "https://h", "api_key": "k"}, 1)
     assert f"{sys.executable} -m pip install kubernetes" in caught.value.hint
+
+
+def test_missing_kubernetes_core_is_reported_with_its_install_command(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    hide_module("ansible_collections.kubernetes", monkeypatch)
+    with pytest.raises(MissingLibrary) as caught:
+        connections.open_connection(SERVER)
+    assert list_backticked_texts(caught.value.hint) == ["ansible-galaxy collection install kubernetes.core"]
 
 
 def test_missing_openshift_client_is_reported_with_its_package_name(monkeypatch: pytest.MonkeyPatch) -> None:

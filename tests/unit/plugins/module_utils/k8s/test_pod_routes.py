@@ -6,8 +6,6 @@ from __future__ import annotations
 
 import contextlib
 import json
-import os
-import socket
 import struct
 import threading
 import time
@@ -21,8 +19,8 @@ import websocket
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Unreachable
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import port_forward
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.socket_relay import (
-    forward_unix_socket,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.clients.pod_stream import (
+    open_stream,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import calls
 
@@ -112,7 +110,7 @@ class Handler(BaseHTTPRequestHandler):
         frames, answer_count = websocket.frame_buffer(receive, True), 0
         while True:
             request = frames.recv_frame().data[1:]
-            if request.startswith(b"POST"):
+            if request.startswith(b"POST") and request.endswith(b"\r\n\r\n"):  # the body has its own frame
                 request += frames.recv_frame().data[1:]
             scenario.forwarded.append(request)
             if scenario.forward == "answers once" and answer_count:
@@ -282,26 +280,42 @@ def test_oversized_port_forward_response_is_truncated_and_the_next_request_uses_
     assert scenario.handshakes == 2
 
 
-def test_missing_websocket_library_is_named_as_the_reason_for_no_port_forward(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    monkeypatch.setattr(port_forward, "HAS_WEBSOCKET_CLIENT", False)
-    with serve(Scenario("rejects")) as kube, pytest.raises(Unreachable, match="refused"):
-        read(kube)
-    assert "websocket-client" in kube.pod_router.routes.inconclusive[POD, 1]
-
-
-def test_a_unix_socket_relays_frames_that_arrive_together_and_then_the_close() -> None:
+def test_a_stream_receives_frames_that_arrive_together_and_then_the_close() -> None:
     with (
         serve(Scenario(forward="answers once")) as kube,
-        forward_unix_socket(kube, *POD, 1) as path,
-        socket.socket(socket.AF_UNIX) as client,
+        open_stream(kube, *POD, 1, has_tls=False) as client,
         client.makefile("rb") as reader,
     ):
-        client.settimeout(10)
-        client.connect(path)
         client.sendall(b"first")
         assert reader.read(len(OK)) == OK
-        assert not os.path.exists(path)
         client.sendall(b"second")
         assert reader.read() == b""
+
+
+def test_last_bytes_of_a_stream_reach_the_pod_although_its_answer_was_not_read() -> None:
+    with serve(scenario := Scenario()) as kube:
+        with open_stream(kube, *POD, 1, has_tls=False) as client:
+            client.sendall(b"first")
+            client.recv(1)
+            client.sendall(b"last")
+            client.close()
+        deadline = time.monotonic() + 10
+        while b"last" not in scenario.forwarded and time.monotonic() < deadline:
+            time.sleep(0.01)
+    assert scenario.forwarded == [b"first", b"last"]
+
+
+def test_a_port_forward_is_opened_as_the_impersonated_user(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The Kubernetes client's own handshake sends only the token."""
+    users: list[str] = []
+    serve_port_forward = Handler.serve_port_forward
+
+    def record_user(handler: Handler) -> None:
+        users.append(handler.headers["Impersonate-User"])
+        serve_port_forward(handler)
+
+    monkeypatch.setattr(Handler, "serve_port_forward", record_user)
+    monkeypatch.setenv("K8S_AUTH_IMPERSONATE_USER", "viewer")
+    with serve(Scenario("rejects")) as kube:
+        assert read(kube) == b"forwarded"
+    assert users == ["viewer"]
