@@ -112,7 +112,7 @@ bench-next:  ## Measure an upgrade to an unknown release on four nodes; takes SE
 	@$(INSIDE) python -m tests.bench.next_release $(OPTIONS)
 
 chaos: up  ## Test with damaged input, then inject random faults and check for lost writes, lost messages and false alarms
-	@INPUTS=100000 $(INSIDE) pytest -n 2 -q -k corrupted_documents tests/unit/plugins/module_utils/test_untrusted.py
+	@INPUTS=100000 $(INSIDE) pytest -n 2 -q -k corrupted_documents tests/unit/plugins/module_utils/base/test_untrusted.py
 	@$(INSIDE) python -m tests.bench.chaos
 
 real:  ## Test a real RobustMQ server: SERVER=PATH [NEXT=PATH] are binaries or image archives; CORE=1 runs only the core tests

@@ -16,22 +16,26 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible_collections.robustmq.placement_center.plugins.action import pc_variables
 from ansible_collections.robustmq.placement_center.plugins.action.pc_health import COLOURS
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import (
-    strip_backticks,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.redact import (
+    Redactor,
+    sanitize_line,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import Redactor, sanitize_line
-from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling.options import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.option_spelling import (
     normalize_option,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
+    strip_backticks,
+)
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.launch import (
     module_start,
     progress_reader,
-    run_timer,
-    terminal,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.host_templates import CachingRenderer
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.kube_context import (
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import run_timer, terminal
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.host_templates import (
+    CachingRenderer,
+)
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.kube_context import (
     find_current_context,
 )
 

@@ -7,9 +7,13 @@ from __future__ import annotations
 import typing as t
 
 from ansible import constants
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.progress_reader import ProgressAction
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.shared_outputs import separate_outputs
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.terminal import print_line
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.launch.progress_reader import (
+    ProgressAction,
+)
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.terminal import print_line
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.shared_outputs import (
+    separate_outputs,
+)
 
 COLOURS = {"good": constants.COLOR_OK, "bad": constants.COLOR_ERROR, "note": constants.COLOR_VERBOSE}
 

@@ -10,12 +10,14 @@ from __future__ import annotations
 import typing as t
 
 from ansible.plugins.action import normal
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.launch import (
     module_start,
     progress_reader,
-    terminal,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.shared_outputs import separate_outputs
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import terminal
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.shared_outputs import (
+    separate_outputs,
+)
 
 
 class ActionModule(module_start.LaunchingAction, normal.ActionModule):

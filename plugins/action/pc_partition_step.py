@@ -8,7 +8,9 @@ those modules, because an action plugin without a module of the same name would 
 
 from __future__ import annotations
 
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.progress_reader import ProgressAction
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.launch.progress_reader import (
+    ProgressAction,
+)
 
 
 class ActionModule(ProgressAction):

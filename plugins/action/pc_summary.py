@@ -13,8 +13,8 @@ import typing as t
 from ansible import constants, context
 from ansible.parsing.splitter import parse_kv
 from ansible.plugins.action import ActionBase
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
-    ansible_compat,
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import ansible_compat
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import (
     commands,
     outcome,
     result_file,
@@ -22,16 +22,16 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
     run_summary,
     run_timer,
     terminal,
-    unused_variables,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.implied_selectors import (
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import unused_variables
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.implied_selectors import (
     find_implied_selectors,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_values import is_unset
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.started_playbook import (
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.input_values import is_unset
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.started_playbook import (
     find_started_playbook,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable_mapping import (
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.variable_mapping import (
     load_variable_mapping,
 )
 

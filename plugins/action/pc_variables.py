@@ -15,37 +15,42 @@ from ansible.errors import AnsibleError
 from ansible.parsing.splitter import parse_kv
 from ansible.plugins.action import ActionBase
 from ansible.utils.vars import load_extra_vars
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused, raise_first
-from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import (
+    Refused,
+    raise_first,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.spelling.sizes import check_sizes
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
     strip_backticks,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling.sizes import check_sizes
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
-    ansible_compat,
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import ansible_compat
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import (
     commands,
-    evaluation,
-    ignored_variables,
     result_file,
     run_summary,
     run_timer,
     terminal,
+)
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import (
+    checks as variable_checks,
+)
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import (
+    evaluation,
+    ignored_variables,
     unused_variables,
     variable_sources,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import variables as variable_checks
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_values import (
-    is_unset,
-)
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.inventory_clusters import (
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.input_values import is_unset
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.inventory_clusters import (
     InventoryClusters,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.kube_context import (
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.kube_context import (
     find_current_context,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.started_playbook import (
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.started_playbook import (
     find_started_playbook,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable_catalog import (
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.variable_catalog import (
     VariableCatalog,
 )
 

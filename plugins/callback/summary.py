@@ -23,7 +23,7 @@ author: The robustmq.placement_center developers (!UNKNOWN)
 import typing as t
 
 from ansible.plugins.callback import CallbackBase
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import fleet
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import fleet
 
 
 class CallbackModule(CallbackBase):

@@ -43,17 +43,17 @@ _value:
 import typing as t
 
 from ansible.errors import AnsibleFilterError
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
-from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import (
-    strip_backticks,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling.options import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.option_spelling import (
     normalize_option,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
+    strip_backticks,
 )
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.ansible_compat import (
     decrypt,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_values import is_unset
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.input_values import is_unset
 
 
 def convert_to_canonical(value: t.Any, option: str) -> t.Any:

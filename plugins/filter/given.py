@@ -44,7 +44,7 @@ _value:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import input_values
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import input_values
 
 
 class FilterModule:

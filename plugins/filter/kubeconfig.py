@@ -48,7 +48,7 @@ import contextlib
 import os
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Unreachable
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Unreachable
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login import kubeconfig
 
 

@@ -57,7 +57,7 @@ _value:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import outcome
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import outcome
 
 
 class FilterModule:

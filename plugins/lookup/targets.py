@@ -51,10 +51,10 @@ from ansible.plugins.lookup import LookupBase
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.ansible_compat import (
     require_supported_versions,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.started_playbook import (
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.started_playbook import (
     find_started_playbook,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable_mapping import (
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.variable_mapping import (
     load_variable_mapping,
 )
 

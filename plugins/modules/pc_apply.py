@@ -214,13 +214,13 @@ refusals:
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import object_defaults
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import settings
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.run import (
-    deploy,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.startup import bootstrap_run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.deploy.run import deploy
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.deploy.startup import (
+    bootstrap_run,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render import settings
 
 SPEC: dict[str, t.Any] = {
     "replicas": {"type": "int"},

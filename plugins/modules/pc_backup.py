@@ -254,13 +254,17 @@ refusals:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.options import BACKUP_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.run import run_backup
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     OBJECT_DEFAULTS_SPEC,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.backup.options import (
+    BACKUP_SPEC,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.backup.run import (
+    run_backup,
+)
 
 SPEC: dict[str, t.Any] = {
     "confirm": {"type": "str", "default": ""},

@@ -112,15 +112,13 @@ reason:
 """
 
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.listing import (
-    list_backups,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backups.listing import list_backups
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     OBJECT_DEFAULTS_SPEC,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_options import MOVER_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
 SPEC = {
     **MOVER_SPEC,

@@ -167,18 +167,18 @@ reason:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.run import (
-    ACTIONS,
-    run_action,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.timing import STEP_TIMEOUT_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import (
     SERVICE_TYPES,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     LABELS_SPEC,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.timing import STEP_TIMEOUT_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.broker.run import (
+    ACTIONS,
+    run_action,
+)
 
 SPEC: dict[str, t.Any] = {
     "action": {"type": "str", "choices": list(ACTIONS), "default": "deploy"},

@@ -104,8 +104,10 @@ reason:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.destroy.destroy import destroy_cluster
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.destroy.run import (
+    destroy_cluster,
+)
 
 SPEC: dict[str, t.Any] = {
     "confirm": {"type": "str", "required": True},

@@ -118,14 +118,14 @@ reason:
 
 import typing as t
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.timing import STABLE_SECONDS_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     OBJECT_DEFAULTS_SPEC,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_options import MOVER_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.drill_run import run_drill
-from ansible_collections.robustmq.placement_center.plugins.module_utils.timing import STABLE_SECONDS_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.drill.run import run_drill
 
 SPEC: dict[str, t.Any] = {
     "backup_id": {"type": "str", "default": "latest"},

@@ -84,10 +84,10 @@ kept:
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import SEED_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.fence_run import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.fence.run import (
     fence_or_unfence_member,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
 SPEC: dict[str, t.Any] = {
     "ordinal": {"type": "int", "required": True},

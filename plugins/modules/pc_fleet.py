@@ -114,8 +114,10 @@ reason:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Unlogged, run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.status.fleet import check_fleet
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import Unlogged, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.status.fleet import (
+    check_fleet,
+)
 
 SPEC: dict[str, t.Any] = {
     "clusters": {"type": Unlogged("raw")},

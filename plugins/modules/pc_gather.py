@@ -83,11 +83,11 @@ rounds:
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import SEED_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.gather_run import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.gather.run import (
     GATHER_SPEC,
     move_leaders_to_one_member,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
 SPEC: dict[str, t.Any] = {"confirm": GATHER_SPEC["confirm"], **SEED_SPEC}
 

@@ -388,8 +388,8 @@ reason:
   returned: failure
 """
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.status.health import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.status.run import (
     HEALTH_SPEC,
     check_health_and_publish,
 )

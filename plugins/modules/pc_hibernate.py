@@ -88,11 +88,11 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     LABELS_SPEC,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.hibernate_run import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.loop import WAIT_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.hibernate.run import (
     hibernate_or_wake,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.loop import WAIT_SPEC
 
 SPEC: dict[str, t.Any] = {
     "confirm": {"type": "str", "default": ""},

@@ -144,8 +144,10 @@ table:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.status.revisions import list_revisions
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.status.revisions import (
+    list_revisions,
+)
 
 SPEC: dict[str, t.Any] = {"show": {"type": "bool", "default": False}}
 

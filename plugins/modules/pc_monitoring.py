@@ -113,9 +113,11 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     LABELS_SPEC,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.monitoring.run import run_monitoring
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.monitoring.run import (
+    run_monitoring,
+)
 
 SPEC: dict[str, t.Any] = {
     **LABELS_SPEC,

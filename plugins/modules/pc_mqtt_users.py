@@ -96,14 +96,14 @@ reason:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.users.users_run import (
-    apply_users,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.timing import STEP_TIMEOUT_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     LABELS_SPEC,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Unlogged, run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.timing import STEP_TIMEOUT_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import Unlogged, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.mqtt_users.run import (
+    apply_users,
+)
 
 SPEC: dict[str, t.Any] = {
     "users": {"type": Unlogged("raw"), "required": True},

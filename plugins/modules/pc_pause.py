@@ -60,9 +60,9 @@ reason:
 
 import typing as t
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.pause import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.pause.run import (
     pause_or_resume_updates,
 )
 

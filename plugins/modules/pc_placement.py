@@ -84,8 +84,8 @@ reason:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.status.placement import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.status.placement import (
     report_member_placement,
 )
 

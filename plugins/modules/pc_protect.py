@@ -58,9 +58,9 @@ reason:
 
 import typing as t
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.protection_run import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.protect.run import (
     set_deletion_protection,
 )
 

@@ -181,8 +181,10 @@ reason:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.check import check_pvcs
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.pvc_check.run import (
+    check_pvcs,
+)
 
 SPEC: dict[str, t.Any] = {
     "min_free_percent": {"type": "int"},

@@ -168,9 +168,11 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     LABELS_SPEC,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.expand.run import expand_volumes
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.loop import WAIT_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.loop import WAIT_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.expand.run import (
+    expand_volumes,
+)
 
 SPEC: dict[str, t.Any] = {
     "size": {"type": "str"},

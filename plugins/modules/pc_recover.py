@@ -137,15 +137,17 @@ import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_options import MOVER_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import SEED_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
-from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.gather_run import (
-    GATHER_SPEC,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate.write_pause import (
     end_write_pause_before,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.recover.run import recover_cluster
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.gather.run import (
+    GATHER_SPEC,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.recover.run import (
+    recover_cluster,
+)
 
 SPEC: dict[str, t.Any] = {
     "volumes": {"type": "list", "elements": "str", "default": []},

@@ -209,16 +209,16 @@ refusals:
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import SEED_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.gather_run import (
-    GATHER_SPEC,
-    run_after_moving_leaders_if_needed,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate.write_pause import (
     end_write_pause_before,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import seed
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.replace_member import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.gather.run import (
+    GATHER_SPEC,
+    run_after_moving_leaders_if_needed,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.replace import seed
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.replace.replace_member import (
     run_replacement,
 )
 

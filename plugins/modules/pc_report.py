@@ -119,8 +119,10 @@ reason:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.run import write_report
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.report.run import (
+    write_report,
+)
 
 SPEC: dict[str, t.Any] = {
     "receipts": {"type": "list", "elements": "str", "default": []},

@@ -146,14 +146,16 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     LABELS_SPEC,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate.write_pause import (
     end_write_pause_before,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.drain import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.drain import (
     restart_or_drain,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.run import ROLLOUT_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.run import (
+    ROLLOUT_SPEC,
+)
 
 SPEC: dict[str, t.Any] = {
     "ordinal": {"type": "int"},

@@ -222,14 +222,16 @@ refusals:
 
 import typing as t
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.timing import STABLE_SECONDS_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     OBJECT_DEFAULTS_SPEC,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_options import MOVER_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.run import restore_cluster
-from ansible_collections.robustmq.placement_center.plugins.module_utils.timing import STABLE_SECONDS_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.restore.run import (
+    restore_cluster,
+)
 
 SPEC: dict[str, t.Any] = {
     "storage_class": {"type": "str", "default": ""},

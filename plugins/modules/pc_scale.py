@@ -97,14 +97,14 @@ kept:
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import SEED_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
-from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.gather_run import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.gather.run import (
     GATHER_SPEC,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.scale_run import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.scale.run import (
     scale_cluster,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
 SPEC: dict[str, t.Any] = {
     "replicas": {"type": "int"},

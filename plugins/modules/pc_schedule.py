@@ -99,12 +99,14 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     OBJECT_DEFAULTS_SPEC,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.schedule.render import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.schedule.render import (
     DEFAULT_PUSHGATEWAY_IMAGE,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.schedule.run import apply_schedules
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.schedule.run import (
+    apply_schedules,
+)
 
 SPEC: dict[str, t.Any] = {
     "schedules": {"type": "dict"},

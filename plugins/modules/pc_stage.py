@@ -217,11 +217,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     OBJECT_DEFAULTS_SPEC,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import MAX_LAG_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate.write_pause import (
     end_write_pause_before,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.stage_run import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.stage_run import (
     stage_pod_template,
 )
 

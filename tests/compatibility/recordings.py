@@ -7,16 +7,16 @@ import json
 import types
 
 import yaml
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backups import (
     catalog,
     key_files,
     manifests,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import managed_broker
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.report import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.receipts import (
     parse_stored_receipt,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report import model
 
 from tests.integration.support.playbooks.releases import RELEASES
 

@@ -8,23 +8,27 @@ import copy
 import types
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.plan import export_object
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import layout, names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.pod_template import (
-    TemplateOptions,
-    render_pod_template,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import (
-    STATEFULSET_SPEC,
-    ClusterSpec,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.rest import FIELD_MANAGER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate import (
     conversion,
     layout_1,
     stamp,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import manifest_objects
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.backup.plan import (
+    export_object,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.restore import (
+    manifest_objects,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render.pod_template import (
+    TemplateOptions,
+    render_pod_template,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render.settings import (
+    STATEFULSET_SPEC,
+    ClusterSpec,
+)
 
 from tests.compatibility.recordings import NAME, load
 from tests.integration.support.playbooks.releases import FIFTH, FIRST, FOURTH, SECOND, SEVENTH, SIXTH, THIRD

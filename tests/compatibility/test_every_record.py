@@ -7,6 +7,7 @@ import json
 import re
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.untrusted import parse_record
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records import (
     annotations,
@@ -18,7 +19,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.records 
     signed_manifest,
     state_annotations,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.untrusted import parse_record
 
 from tests.compatibility.recordings import read_keys
 from tests.integration.support.playbooks.releases import RELEASES

@@ -14,10 +14,12 @@ import json
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifests
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import BackupStore
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import JournalSigner
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backups import catalog, manifests
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backups.store import BackupStore
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput, Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.restore.journal import (
+    JournalSigner,
+)
 
 from tests.integration.support.playbooks.releases import RELEASES
 from tests.support.messages import mentions

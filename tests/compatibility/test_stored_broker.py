@@ -5,13 +5,14 @@
 import copy
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backups import manifests
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.untrusted import read_record
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
     broker_names,
     managed_broker,
     names,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import script_setup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.restore import journal
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.journal import DONE
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest import Manifest
@@ -21,10 +22,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.records.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.volumes import (
     list_file_differences,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render import script_setup
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults, pod_scripts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.untrusted import read_record
 
 from tests.compatibility.recordings import (
     NAME,

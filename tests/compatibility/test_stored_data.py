@@ -8,10 +8,8 @@ Each file ``releases/COMMIT/STEP.json`` lists the objects that the step wrote, i
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import (
-    catalog,
-    manifests,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backups import catalog, manifests
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
     history,
     members,
@@ -20,14 +18,19 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
     views,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.pod_template import (
-    TemplateOptions,
-    render_pod_template,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes import (
+    data_annotations,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import ClusterSpec
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.expand import plan
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import disruption_budget
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import disruption_budget
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.expand import plan
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.restore import (
+    journal,
+    manifest_objects,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade import (
+    changes,
+    restart,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import (
     DataAnnotation,
@@ -48,13 +51,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.records.
     PHASE_LEFT,
     PHASE_RELEASED,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import (
-    journal,
-    manifest_objects,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render.pod_template import (
+    TemplateOptions,
+    render_pod_template,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render.settings import ClusterSpec
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import changes, restart
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import data_annotations
 
 from tests.compatibility.recordings import annotations_of, load, load_newest_receipt, read_keys
 from tests.integration.support.playbooks.releases import FIRST, FOURTH, SECOND, THIRD

@@ -5,8 +5,7 @@
 import copy
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifests
-from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.listeners import exposure
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backups import catalog, manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.storage import growth_rules
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
     history,
@@ -15,12 +14,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
     names,
     views,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import probes, script_setup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.restore import journal
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.journal import DONE
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
     PHASE_DONE,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render import probes, script_setup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render.broker import exposure
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults, pod_scripts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 

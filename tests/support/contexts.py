@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 from types import SimpleNamespace
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 

@@ -7,13 +7,13 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import StoredBackup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backups.manifests import StoredBackup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.untrusted import read_record
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest import Manifest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest_schemas import SCHEMA
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.signed_manifest import (
     sign_fields,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.untrusted import read_record
 
 Object = dict[str, t.Any]
 FIELDS: Object = {

@@ -9,14 +9,16 @@ import pathlib
 import typing as t
 from datetime import UTC, datetime
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.records.receipts import StoredReceipt
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.untrusted import read_record
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.report.model import (
     OperationReport,
     build_operation_report,
     parse_backup,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.page import ReportContent
-from ansible_collections.robustmq.placement_center.plugins.module_utils.untrusted import read_record
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.report.page import (
+    ReportContent,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.receipts import StoredReceipt
 
 RECEIPTS = pathlib.Path(__file__).parents[1] / "receipts"
 SAMPLE_RECEIPT_NAMES = ("rollback", "hold", "update", "growth")  # newest first

@@ -16,13 +16,13 @@ import typing as t
 import pytest
 import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import admin_credentials
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.probes import PROBE_PRESETS
-from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.reasons import RULES
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
     KUBECTL_COMMAND_PATTERN,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render import admin_credentials
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render.probes import PROBE_PRESETS
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import commands
 
 from testbed import packages
 from tools.manual import reference
@@ -245,14 +245,14 @@ def test_only_hints_of_allowlisted_reason_codes_suggest_a_command_that_deletes_o
 def test_messages_outside_the_hint_table_name_a_deleting_or_reverting_command_only_in_allowlisted_files():
     paths = [each.path.partition("/")[2] for each in ALL_TEXTS if has_risky_command(each.text)]
     assert [path for path in paths if path != "reason_hints.py"] == [
-        "definition/leftover_volumes.py",  # start without the earlier volumes
-        "deploy/startup/bootstrap_run.py",  # the first start never finished
-        "restore/volume_restorer.py",  # no member has stopped yet
-        "restore/volume_restorer.py",
+        "render/leftover_volumes.py",  # start without the earlier volumes
+        "operations/deploy/startup/bootstrap_run.py",  # the first start never finished
+        "operations/restore/volume_restorer.py",  # no member has stopped yet
+        "operations/restore/volume_restorer.py",
         "server/versions.py",  # a downgrade
-        "upgrade/checks.py",  # the first start never finished
-        "upgrade/storage_format.py",  # an unfinished update
-        "volumes/protection.py",  # the API server's message, which offers no command
+        "operations/upgrade/checks.py",  # the first start never finished
+        "operations/upgrade/storage_format.py",  # an unfinished update
+        "operations/protect/protection.py",  # the API server's message, which offers no command
         "run_summary.py",  # after a canary
         "run_summary.py",  # an updated member has stopped the upgrade
     ]

@@ -8,8 +8,9 @@ import re
 
 import pytest
 import yaml
-from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling.options import CHOICES
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands, unused_variables
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.option_spelling import CHOICES
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import commands
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import unused_variables
 
 from tools.manual import reference
 from tools.options.role_options import ROLES, find_pass_through_options, load_yaml

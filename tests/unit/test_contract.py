@@ -23,12 +23,11 @@ from ansible_collections.robustmq.placement_center.plugins.doc_fragments import 
     auth,
     cluster,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils import connection, context, reasons
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base import reasons
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import mover_output
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import (
-    DEFAULT_IMAGE,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import connection, context
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import pod_diagnosis
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render.settings import DEFAULT_IMAGE
 
 from tools.release.package import YAML_EXAMPLE_PATTERN
 

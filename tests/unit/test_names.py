@@ -23,7 +23,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator, Validati
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.splitter import parse_kv
 from ansible.template import Templar, trust_as_template
-from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling.options import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.option_spelling import (
     CHOICES,
     find_time_unit,
 )

@@ -12,10 +12,12 @@ import typing as t
 
 import pytest
 import yaml
-from ansible_collections.robustmq.placement_center.plugins.module_utils import module
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import CLUSTER_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
-from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling import options
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import module
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import (
+    option_spelling as options,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.context import CLUSTER_SPEC
 
 from tests.support.messages import mentions
 from tests.unit.module_arguments import patch_module_args
@@ -240,7 +242,7 @@ def test_role_argument_specs_have_no_choices_or_int_types_that_would_reject_valu
     role: str,
 ) -> None:
     for name, option in read_role_options(role).items():
-        assert "choices" not in option, f"move the choices of {name} to spelling/options.py"
+        assert "choices" not in option, f"move the choices of {name} to engine/option_spelling.py"
         if has_other_spellings(name.removeprefix(f"{role}_")):
             assert option["type"] != "int", f"{name} must have the type raw"
 

@@ -72,7 +72,7 @@ CLUSTER_TESTS = (
 )  # of complete rows
 GATE_TESTS = (
     "tests/unit/plugins/variables",
-    "tests/unit/plugins/plugin_utils/test_variables.py",
+    "tests/unit/plugins/plugin_utils/variables/test_checks.py",
     RUNNER_TEST,
 )
 TOO_OLD_REQUIREMENTS = "matrix-too-old"

@@ -26,7 +26,7 @@ EXPLANATION = """\
 def render_file() -> str:
     """Return the content of the file, with an example account and example namespaces."""
     admission = importlib.import_module(
-        f"ansible_collections.{COLLECTION}.plugins.module_utils.schedule.admission"
+        f"ansible_collections.{COLLECTION}.plugins.module_utils.operations.schedule.admission"
     )
     specs = admission.build_operator_specs(
         NAME, ["system:serviceaccount:robustmq:operator"], ["robustmq", "robustmq-drill"]

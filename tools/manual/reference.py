@@ -293,7 +293,7 @@ def describe_playbooks(playbooks: Sequence[str]) -> str:
 def collect_used_variables() -> dict[str, set[str]]:
     """Map each playbook to the variables that reach its tasks, as the playbooks' own warning finds them."""
     plugin = importlib.import_module(
-        f"ansible_collections.{COLLECTION}.plugins.plugin_utils.unused_variables"
+        f"ansible_collections.{COLLECTION}.plugins.plugin_utils.variables.unused_variables"
     )
     expressions = load_yaml("playbooks/vars/names.yml")
     return {playbook: plugin.list_used_variables(playbook, expressions) for playbook in PLAYBOOKS}

@@ -99,7 +99,7 @@ def walk_tasks(tasks: list[dict[str, Any]]) -> Iterator[dict[str, Any]]:
 def read_module_options(name: str) -> dict[str, Any]:
     """Return a module's argument spec, including the shared cluster options."""
     plugins = f"ansible_collections.{COLLECTION}.plugins"
-    shared = importlib.import_module(f"{plugins}.module_utils.module").CLUSTER_SPEC
+    shared = importlib.import_module(f"{plugins}.module_utils.engine.module").CLUSTER_SPEC
     return {**shared, **importlib.import_module(f"{plugins}.modules.{name}").SPEC}
 
 

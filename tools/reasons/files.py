@@ -28,7 +28,7 @@ from tools.support.progress import ToolError
 
 FOLDER = Path(__file__).parent
 PAGE = ROOT / "docs/docsite/rst/reason_codes.rst"
-MODULE = ROOT / "plugins/module_utils/reason_hints.py"
+MODULE = ROOT / "plugins/module_utils/base/reason_hints.py"
 DOCSTRING = '"""Generated from ``tools/reasons/subjects`` by ``make reference``. Do not edit."""\n'
 STRING_COLUMNS = 96
 

@@ -8,7 +8,7 @@ import yaml
 
 from tools.environment import ROOT
 
-VERSION_MODULE = ROOT / "plugins" / "module_utils" / "version.py"
+VERSION_MODULE = ROOT / "plugins/module_utils/base/version.py"
 # The header is copied from this file, so that REUSE does not take a string for a second license tag.
 _HEADER = "".join(Path(__file__).read_text().splitlines(keepends=True)[:2])
 

@@ -51,7 +51,11 @@ PATTERNS_BY_PART = {
     ),
     "integration": (*PLAYBOOK_RUNS, "docs/awx/*", "tests/compatibility/releases/*"),
     "molecule": (*CLUSTER, "molecule/*", ".config/molecule/*"),
-    "chaos": (*PLAYBOOK_RUNS, "tests/bench/chaos.py", "tests/unit/plugins/module_utils/test_untrusted.py"),
+    "chaos": (
+        *PLAYBOOK_RUNS,
+        "tests/bench/chaos.py",
+        "tests/unit/plugins/module_utils/base/test_untrusted.py",
+    ),
     "nodes": PLAYBOOK_RUNS,
     "total-loss": (*PLAYBOOK_RUNS, "tests/total_loss/*", "docs/docsite/rst/disaster.rst"),
     "kubernetes": (*PLAYBOOK_RUNS, "tools/checks/kubernetes_versions.py", "tests/versions/*"),

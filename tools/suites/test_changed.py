@@ -19,34 +19,48 @@ from tools.support.stages import Stage
 CORE = "core"  # stands for the tests with that mark: one for each mechanism
 NODES = "tests/nodes"
 NEEDS_REAL_SERVER = f"{NODES}/test_broker.py"
-# A package of plugins/module_utils, and its tests. A plain name is a folder of tests/integration.
+# A folder of plugins/module_utils, and its tests. A plain name is a folder of tests/integration.
 TESTS_BY_PACKAGE = {
-    "backup": ("backup", "broker", "storage"),
-    "broker": ("broker", f"{NODES}/test_dead_broker.py"),
-    "cluster": ("health", CORE),
-    "copies": ("backup", "replace", "restore", "storage"),
-    "definition": ("deploy", "broker", "log_hold", CORE),
-    "destroy": ("deploy", "broker"),
-    "deploy": ("deploy", "broker", "log_hold"),
-    "evidence": ("evidence",),
-    "expand": ("expand",),
+    "base": (CORE,),
+    "base/spelling": ("tests/integration/playbooks/test_spellings.py",),
     "k8s": ("kubernetes_api", "security", CORE),
-    "membership": ("membership",),
-    "monitoring": ("monitoring",),
-    "nodes": (NODES,),
-    "operation": ("upgrade", CORE),
-    "records": ("backup", "restore", CORE),
-    "recover": ("membership", "broker"),
-    "replace": ("replace", f"{NODES}/test_dead.py"),
-    "report": ("evidence",),
-    "restore": ("restore", "broker", "storage"),
-    "schedule": ("schedule",),
     "server": ("health", "log_hold", CORE),
-    "spelling": ("tests/integration/playbooks/test_spellings.py",),
-    "status": ("health", "fleet"),
-    "trial": ("trial", "broker"),
-    "upgrade": ("upgrade", f"{NODES}/test_drain.py", f"{NODES}/test_moves.py"),
-    "volumes": ("health", "deploy"),
+    "records": ("tests/integration/deploy/test_earlier_releases.py", "backup", "restore", CORE),
+    "cluster": ("health", CORE),
+    "cluster/nodes": (NODES,),
+    "cluster/volumes": ("health", "deploy"),
+    "render": ("deploy", "broker", "log_hold", CORE),
+    "engine": ("upgrade", "security", CORE),
+    "engine/volumes": ("deploy", "storage"),
+    "copies": ("backup", "replace", "restore", "storage"),
+    "copies/trial": ("trial", "broker"),
+    "backups": ("backup", "restore", "storage"),
+    "broker": ("broker", f"{NODES}/test_dead_broker.py"),
+    "migrate": ("deploy",),
+    "operations/backup": ("backup", "broker", "storage"),
+    "operations/broker": ("broker", f"{NODES}/test_dead_broker.py"),
+    "operations/deploy": ("deploy", "broker", "log_hold"),
+    "operations/destroy": ("deploy", "broker"),
+    "operations/drill": ("restore", "broker"),
+    "operations/evidence": ("evidence",),
+    "operations/expand": ("expand",),
+    "operations/fence": ("membership",),
+    "operations/gather": ("membership",),
+    "operations/hibernate": ("membership",),
+    "operations/monitoring": ("monitoring",),
+    "operations/mqtt_users": ("broker",),
+    "operations/pause": ("upgrade",),
+    "operations/protect": ("deploy",),
+    "operations/pvc_check": ("health",),
+    "operations/recover": ("membership", "broker"),
+    "operations/replace": ("replace", f"{NODES}/test_dead.py"),
+    "operations/report": ("evidence",),
+    "operations/restore": ("restore", "broker", "storage"),
+    "operations/rollback": ("upgrade",),
+    "operations/scale": ("membership",),
+    "operations/schedule": ("schedule",),
+    "operations/status": ("health", "fleet"),
+    "operations/upgrade": ("upgrade", f"{NODES}/test_drain.py", f"{NODES}/test_moves.py"),
 }
 
 
@@ -96,8 +110,9 @@ def _select_for_product(name: str) -> Iterator[str]:
     match name.split("/"):
         case _ if name.endswith(".md"):
             return
-        case ["plugins", "module_utils", package, *_] if package in TESTS_BY_PACKAGE:
-            for test in TESTS_BY_PACKAGE[package]:
+        case ["plugins", "module_utils", package, folder, *_]:
+            tests = TESTS_BY_PACKAGE.get(f"{package}/{folder}") or TESTS_BY_PACKAGE.get(package, (CORE,))
+            for test in tests:
                 yield test if "/" in test or test == CORE else f"tests/integration/{test}"
         case ["roles" | "molecule", role, *_]:
             yield f"molecule/{role if (ROOT / 'molecule' / role / 'molecule.yml').exists() else 'default'}"

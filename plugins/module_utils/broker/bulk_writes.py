@@ -8,11 +8,11 @@ import dataclasses
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
-from ..errors import Refused
+from ..base.errors import Refused
+from ..base.wait import Waiter, describe_wait, wait_scope
 from ..server.calls import FailedCall, read_raft_status
 from ..server.metrics import RaftGroupView
 from ..server.mqtt_calls import MqttClient
-from ..wait import Waiter, describe_wait, wait_scope
 from .members import Members
 
 T = t.TypeVar("T")

@@ -4,28 +4,29 @@
 
 from __future__ import annotations
 
-from ..aliases import Object, Options
+from ..base.aliases import Object, Options
+from ..base.errors import raise_first
 from ..cluster import broker_names, certificate_copy, sizing
 from ..cluster.broker_names import BrokerSettings
 from ..cluster.history import has_unfinished_rollout
 from ..cluster.managed_broker import Broker, read_broker
 from ..cluster.model import Reason
 from ..cluster.server_files import ServerFiles
-from ..context import ModuleContext
-from ..definition import active_config, message_placement, preserved_settings
-from ..definition.changes import ObjectChange
-from ..definition.redacted_diff import build_diff
-from ..definition.writes import apply_changes
-from ..errors import raise_first
-from ..nodes import capacity_check
-from ..nodes.placeholders import check_requests_fit_on_a_node
+from ..copies.trial.run import ImageTrial
+from ..engine import message_placement
+from ..engine.context import ModuleContext
+from ..engine.new_pods import capacity_check
+from ..engine.new_pods.image_check import list_running_images
+from ..engine.new_pods.placeholders import check_requests_fit_on_a_node
+from ..engine.volumes.broker_pvc_act import describe_missing_guard, read_view
+from ..render import active_config, preserved_settings
+from ..render.broker import exposure
+from ..render.broker.config import list_undeclared_settings
+from ..render.changes import ObjectChange
+from ..render.redacted_diff import build_diff
+from ..render.writes import apply_changes
 from ..server.mqtt_records import PUBLISHED_LOGIN
-from ..trial.image_check import list_running_images
-from ..trial.run import ImageTrial
-from ..volumes.broker_pvc_act import describe_missing_guard, read_view
 from . import findings, plan
-from .config import list_undeclared_settings
-from .listeners import exposure
 from .listeners.services import plan_services
 from .members import Members
 from .messages import shared_subscriptions

@@ -6,15 +6,16 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
+from ..base.aliases import Object
+from ..base.errors import PcError, Refused
 from ..cluster import broker_names
 from ..cluster.history import has_unfinished_rollout
 from ..cluster.managed_broker import Broker, find_managed_broker
 from ..cluster.model import Reason
-from ..context import ModuleContext
-from ..definition import message_placement
-from ..definition.probes import has_script_probes
-from ..errors import PcError, Refused
+from ..engine import message_placement
+from ..engine.context import ModuleContext
+from ..render.broker.config import list_missing_defaults
+from ..render.probes import has_script_probes
 from ..server import access_rules, engine_role, pod_scripts
 from ..server.mqtt_calls import MqttClient
 from ..server.mqtt_records import PUBLISHED_LOGIN
@@ -22,7 +23,6 @@ from ..server.pod_scripts import ENGINE_ROLE, LOAD_SUBSCRIPTIONS, LOST_WRITES, S
 from ..server.profiles import Profile
 from ..server.protocol import MalformedReply
 from ..server.shards import Shard, format_topics, has_message_storage
-from .config import list_missing_defaults
 from .members import Members
 from .messages import placement_findings
 from .messages.offsets import sample_topics_past_end

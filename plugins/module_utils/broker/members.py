@@ -6,20 +6,20 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
+from ..base.aliases import Object
+from ..base.errors import Refused
+from ..base.timing import STUCK_TIMEOUT_SECONDS
+from ..base.wait import describe_wait_by_reasons, poll_until_timeout
 from ..cluster import evaluation, shard_loss
 from ..cluster.image_facts import ImageFacts
 from ..cluster.model import Observation
 from ..cluster.observe import Observer
-from ..context import ModuleContext
-from ..definition.settings import ClusterSpec
-from ..errors import Refused
+from ..engine.context import ModuleContext
+from ..engine.observers import build_health_limits, create_observer
 from ..k8s.client import require_statefulset
-from ..observers import build_health_limits, create_observer
+from ..render.settings import ClusterSpec
 from ..server.mqtt_calls import MqttClient
 from ..server.shards import has_message_storage
-from ..timing import STUCK_TIMEOUT_SECONDS
-from ..wait import describe_wait_by_reasons, poll_until_timeout
 
 
 class Members(t.NamedTuple):

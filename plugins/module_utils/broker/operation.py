@@ -6,10 +6,10 @@ from __future__ import annotations
 
 import abc
 
-from ..aliases import Object
-from ..context import ModuleContext
-from ..operation.lock import raise_if_restore_unfinished
-from ..operation.operation import Operation, Plan
+from ..base.aliases import Object
+from ..engine.context import ModuleContext
+from ..engine.lock import raise_if_restore_unfinished
+from ..engine.operation import Operation, Plan
 from .members import Members, read_members
 from .summary import show_steps
 from .users.user_store import UserStore, read_user_store

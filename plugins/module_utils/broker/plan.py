@@ -8,24 +8,23 @@ import secrets
 import typing as t
 from dataclasses import replace
 
-from ..aliases import Object, Options
+from ..base.aliases import Object, Options
+from ..base.errors import Refused, raise_first
 from ..cluster import broker_names, broker_service, certificate, certificate_copy
 from ..cluster.broker_names import BROKER_ID, BrokerSettings, get_default_tls_secret, is_managed
 from ..cluster.managed_broker import Broker
-from ..definition import active_config, admin_credentials, network, preserved_settings
-from ..definition.changes import ObjectChange
-from ..definition.writes import patch_object
-from ..errors import Refused, raise_first
 from ..k8s.client import Kube
 from ..k8s.selectors import matches_selector
+from ..render import active_config, admin_credentials, network, preserved_settings
+from ..render.broker import config, exposure
+from ..render.broker.expose_option import parse_expose_option
+from ..render.broker.render import BrokerObjects
+from ..render.changes import ObjectChange
+from ..render.writes import patch_object
 from ..server import toml, versions
 from ..server.mqtt_records import Login
 from ..server.pod_scripts import get_scripts, set_scripts
-from . import config
-from .listeners import exposure
-from .listeners.expose_option import parse_expose_option
 from .members import Members
-from .render import BrokerObjects
 
 
 def check_no_other_broker(members: Members, name: str) -> None:

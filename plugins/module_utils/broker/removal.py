@@ -4,20 +4,20 @@
 
 from __future__ import annotations
 
-from ..aliases import Object
+from ..base.aliases import Object
+from ..base.errors import Refused
+from ..base.wait import Waiter
 from ..cluster import broker_names, broker_service
 from ..cluster.broker_names import BROKER_ID, BROKER_LABEL, is_managed
 from ..cluster.managed_broker import find_managed_broker
-from ..context import ModuleContext
-from ..errors import Refused
-from ..operation.clients import broker_pod
-from ..operation.pod_termination import wait_until_pods_are_gone
+from ..engine.clients import broker_pod
+from ..engine.context import ModuleContext
+from ..engine.pod_termination import wait_until_pods_are_gone
+from ..engine.volumes.pvc_writes import PVC_KIND, delete_pvc
 from ..records.names import list_possible_broker_names
 from ..server import shards
 from ..server.shard_calls import read_shards
 from ..server.shards import RegisteredBroker
-from ..volumes.pvc_writes import PVC_KIND, delete_pvc
-from ..wait import Waiter
 from .members import Members
 from .messages import placement, topics
 from .operation import BrokerOperation

@@ -4,11 +4,11 @@
 
 from __future__ import annotations
 
-from ..aliases import Object
+from ..base.aliases import Object
 from ..cluster import broker_names
-from ..context import ModuleContext
+from ..engine.context import ModuleContext
+from ..render.broker import exposure
 from ..server.listeners import MQTT, MQTTS
-from .listeners import exposure
 from .listeners.services import ServicePlan
 
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ..reasons import get_hint
+from ..base.reasons import get_hint
 from . import content, names, pvc_findings
 from .members import read_fenced_ordinal
 from .model import Health, Observation, Reason

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
+from ..base.aliases import Object
 from ..k8s.api_server_peers import list_unadmitted_cidrs, read_recorded_cidrs
 from ..k8s.selectors import matches_selector
 from .model import Member, Node, Pod, Reason

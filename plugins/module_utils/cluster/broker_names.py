@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
+from ..base.aliases import Object
 from ..records.names import BROKER_ID, DEFAULT_BROKER_NAME
 from .names import KEY_PREFIX, format_pvc_name
 

@@ -7,8 +7,8 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from ..aliases import Object
-from ..errors import Forbidden, end_sentence
+from ..base.aliases import Object
+from ..base.errors import Forbidden, end_sentence
 from ..k8s.client import Kube
 from ..k8s.lookups import list_object_events, try_read_volume
 from ..k8s.pod_diagnosis import OOM_KILLED

@@ -8,9 +8,9 @@ Service of that type, and an *internal* one of the type ClusterIP. One dictionar
 
 from __future__ import annotations
 
-from ..aliases import Object
+from ..base.aliases import Object
+from ..base.untrusted import try_parse_record
 from ..records.annotations import NodePorts
-from ..untrusted import try_parse_record
 from .names import KEY_PREFIX
 
 METADATA_FIELDS = ("annotations", "labels")  # both can select a private load balancer

@@ -8,8 +8,8 @@ import base64
 import datetime
 import typing as t
 
-from ..aliases import Object
-from ..errors import Refused
+from ..base.aliases import Object
+from ..base.errors import Refused
 from .certificate_rules import CertificateFacts, format_time
 
 try:

@@ -10,15 +10,15 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from ..aliases import Object
-from ..errors import Refused, Unreachable, end_sentence
+from ..base.aliases import Object
+from ..base.errors import Refused, Unreachable, end_sentence
+from ..base.redact import Redactor
+from ..base.untrusted import try_parse_record
 from ..records.formats import serialize_record
 from ..records.mqtt import StoredCertificate
-from ..redact import Redactor
 from ..server.calls import KeyValueClient
 from ..server.mqtt_calls import MqttClient
 from ..server.protocol import MalformedReply
-from ..untrusted import try_parse_record
 from . import certificate
 
 KEY = "placement-center-tls"

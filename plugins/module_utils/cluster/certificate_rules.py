@@ -7,7 +7,7 @@ from __future__ import annotations
 import datetime
 import typing as t
 
-from ..cluster.model import Reason
+from .model import Reason
 
 WARNING_SECONDS = 14 * 86400
 WARNING_SHARE_OF_LIFETIME = 0.25  # cert-manager renews a certificate when a third is left

@@ -11,11 +11,12 @@ from __future__ import annotations
 import itertools
 import typing as t
 
-from ..errors import end_sentence
-from ..reasons import get_hint
+from ..base.errors import end_sentence
+from ..base.reasons import get_hint
+from ..base.redact import sanitize_line
+from ..base.untrusted import try_parse_record
 from ..records.annotations import SnapshotInstalls
 from ..records.formats import serialize_record
-from ..redact import sanitize_line
 from ..server.content import RecordComparison
 from ..server.metrics import RaftGroupView
 from ..server.profiles import (
@@ -27,7 +28,6 @@ from ..server.profiles import (
     RaftSnapshotBehavior,
 )
 from ..server.records import SESSIONS
-from ..untrusted import try_parse_record
 from .member_addresses import DNS_CACHE_SECONDS, MemberAddresses
 from .model import Health, Member, Observation, Reason
 from .names import KEY_PREFIX

@@ -9,8 +9,8 @@ from __future__ import annotations
 
 import typing as t
 
-from .. import compat
-from ..errors import BadInput, end_sentence
+from ..base import compat
+from ..base.errors import BadInput, end_sentence
 from .model import Reason
 
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from functools import cached_property
 
-from ..aliases import Object, Options
+from ..base.aliases import Object, Options
 from ..k8s.client import Kube
 from . import object_defaults
 

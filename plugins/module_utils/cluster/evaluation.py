@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ..reasons import get_rule
+from ..base.reasons import get_rule
 from ..server.metrics import RaftGroupView
 from ..server.profiles import PROFILES, SNAPSHOT_KEEPS_DELETED
 from .content import (

@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ..errors import end_sentence
+from ..base.errors import end_sentence
 from ..k8s.event_messages import GENERIC_KUBELET_ERROR_PREFIX
 from ..k8s.pod_diagnosis import OOM_KILLED
 from ..server.profiles import PROFILES, Profile

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
-from ..errors import BadInput, Refused
+from ..base.aliases import Object
+from ..base.errors import BadInput, Refused
 from ..k8s.objects import get_owner_uids
 from ..server.profiles import Profile
 from ..server.versions import parse_image_tag

@@ -9,14 +9,14 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
-from ..errors import Refused
+from ..base.aliases import Object
+from ..base.errors import Refused
+from ..base.untrusted import try_parse_record
 from ..records.annotations import TrialRecord
 from ..records.names import TRIAL_ANNOTATION_PREFIX
 from ..server import versions
 from ..server.pod_scripts import ENGINE_ROLE, LOAD_SUBSCRIPTIONS, LOG_HOLD, LOST_WRITES, TOPIC_REPAIR
 from ..server.profiles import Profile
-from ..untrusted import try_parse_record
 
 UPGRADE, ROLLBACK = "upgrade", "rollback"  # the checks of a trial with two images
 

@@ -7,10 +7,10 @@ The package ``migrate`` converts a cluster to the current layout.
 
 from __future__ import annotations
 
-from ..aliases import Object
-from ..errors import Refused
+from ..base.aliases import Object
+from ..base.errors import Refused
+from ..base.untrusted import parse_non_negative_int
 from ..k8s.objects import get_annotations
-from ..untrusted import parse_non_negative_int
 from .names import KEY_PREFIX
 
 LAYOUT = 1

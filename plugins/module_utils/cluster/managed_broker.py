@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from ..aliases import Object
+from ..base.aliases import Object
 from ..k8s.client import Kube
 from ..k8s.objects import get_container_status
 from ..records.names import list_possible_broker_names

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
+from ..base.aliases import Object
 from ..k8s.objects import get_desired_ordinals, get_owner_uids
 from .names import KEY_PREFIX
 

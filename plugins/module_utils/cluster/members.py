@@ -7,10 +7,10 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ..aliases import Object
-from ..errors import Refused
+from ..base.aliases import Object
+from ..base.errors import Refused
+from ..base.untrusted import try_parse_record
 from ..records.state_annotations import StoppedMember
-from ..untrusted import try_parse_record
 from .model import Member, Observation, Pod, Reason, StatefulSetView
 from .names import BOOTSTRAP_ANNOTATION, FENCED_ANNOTATION, HIBERNATION_ANNOTATION, SCALING_ANNOTATION
 from .views import parse_timestamp

@@ -12,8 +12,9 @@ import re
 import typing as t
 from dataclasses import replace
 
-from ..aliases import Object
-from ..errors import Refused, raise_first
+from ..base.aliases import Object
+from ..base.errors import Refused, raise_first
+from ..base.untrusted import parse_non_negative_int, try_parse_record
 from ..k8s.objects import get_annotations
 from ..records import formats
 from ..records.names import DEFAULT_PVC_TEMPLATE, KEY_PREFIX
@@ -28,7 +29,6 @@ from ..records.state_annotations import (
 )
 from ..server import profiles, versions
 from ..server.profiles import PROFILES, Profile
-from ..untrusted import parse_non_negative_int, try_parse_record
 
 (
     STAGED_ANNOTATION,

@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from ..aliases import Object
+from ..base.aliases import Object
 from ..k8s.pod_references import find_configmap_and_secret_references
 from ..k8s.pod_resources import sum_resources
 from . import history, scheduling

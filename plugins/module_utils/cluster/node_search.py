@@ -7,8 +7,8 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from ..aliases import Object
-from ..errors import InvalidObject
+from ..base.aliases import Object
+from ..base.errors import InvalidObject
 from ..k8s.client import PAGE_SIZE, Kube
 from . import scheduling
 

@@ -12,8 +12,8 @@ import copy
 import typing as t
 from dataclasses import dataclass, field
 
-from ..aliases import Object, Options
-from ..errors import BadInput
+from ..base.aliases import Object, Options
+from ..base.errors import BadInput
 from ..k8s.namespace_limits import fit_resources_to_limit_ranges
 from ..k8s.objects import replace_pod_template
 from ..k8s.option_validation import stringify_values

@@ -10,8 +10,8 @@ import typing as t
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 
-from ..aliases import Object
-from ..errors import Forbidden, PcError, call_or_return_failure
+from ..base.aliases import Object
+from ..base.errors import Forbidden, PcError, call_or_return_failure
 from ..k8s.client import Kube, ObjectList
 from ..k8s.event_messages import find_pod_creation_error
 from ..k8s.http.connections import MAX_POOL_CONNECTIONS

@@ -7,8 +7,8 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from ..aliases import Object
-from ..errors import PcError
+from ..base.aliases import Object
+from ..base.errors import PcError
 from ..k8s.client import Kube
 from ..k8s.lookups import list_api_server_cidrs
 from . import blocked_proxy, names

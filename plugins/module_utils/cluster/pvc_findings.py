@@ -13,11 +13,11 @@ import re
 import typing as t
 from dataclasses import replace
 
-from ..errors import Forbidden, end_sentence
+from ..base.errors import Forbidden, end_sentence
+from ..base.untrusted import try_parse_record
 from ..records.annotations import PvcBinding, PvcBindings
 from ..records.formats import serialize_record
 from ..records.state_annotations import ReplacementRecord
-from ..untrusted import try_parse_record
 from . import names
 from .broker_names import BROKER_ID
 from .model import Pvc, Reason, VolumeUsage

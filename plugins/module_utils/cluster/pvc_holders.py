@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
+from ..base.aliases import Object
 from .model import Reason
 from .names import KEY_PREFIX
 

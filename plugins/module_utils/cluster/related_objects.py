@@ -13,14 +13,14 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import replace
 from functools import partial
 
-from ..aliases import Object
-from ..errors import PcError, call_or_return_failure
+from ..base.aliases import Object
+from ..base.errors import PcError, call_or_return_failure
+from ..base.redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
 from ..k8s.client import Kube
 from ..k8s.event_messages import get_event_timestamp
 from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..k8s.lookups import list_object_events
 from ..k8s.pod_diagnosis import CRASH_LOOP_BACKOFF
-from ..redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
 from . import scheduling
 from . import views as cluster_views
 from .member_addresses import parse_statefulset_addresses

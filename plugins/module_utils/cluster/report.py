@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..redact import sanitize_line
+from ..base.redact import sanitize_line
 from ..server.content import RecordComparison
 from ..server.profiles import DEFAULT_SNAPSHOT_BEHAVIOR, PROFILES
 from ..server.versions import parse_image_tag

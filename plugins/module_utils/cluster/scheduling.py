@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
+from ..base.aliases import Object
 from ..k8s.selectors import matches_selector
 
 # The scheduler treats a cordoned node as if it had this taint.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
+from ..base.aliases import Object
 from ..k8s.api_server_peers import OPENSHIFT_API_GROUP
 from ..k8s.client import Kube
 from .names import DEFAULT_SCRAPER_PEER, OPENSHIFT_SCRAPER_PEER

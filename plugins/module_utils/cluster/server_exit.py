@@ -6,10 +6,10 @@ from __future__ import annotations
 
 import re
 
-from ..aliases import Object
+from ..base.aliases import Object
+from ..base.redact import format_safe_excerpt, sanitize_line
 from ..k8s.objects import get_container_status
 from ..k8s.pod_diagnosis import OOM_KILLED, START_FAILURE_REASONS
-from ..redact import format_safe_excerpt, sanitize_line
 from .broker_names import CONTAINER
 
 # The kubelet then copies the end of the log into the pod's status, so no right to read logs is needed.

@@ -7,7 +7,7 @@ from __future__ import annotations
 import base64
 from dataclasses import dataclass, field
 
-from ..aliases import Object
+from ..base.aliases import Object
 from .broker_names import CONFIG_FILE
 
 TLS_DIR = "/robustmq/tls"

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
+from ..base.aliases import Object
 from ..server.shards import KEYED_TOPICS, OffsetRange, Shard, format_topics
 from . import content
 from .model import Member, Observation, Reason

@@ -8,7 +8,7 @@ import time
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
-from ..errors import Forbidden, Unreachable
+from ..base.errors import Forbidden, Unreachable
 from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..server.protocol import MalformedReply
 from ..server.shard_calls import read_shard_offsets, read_shards

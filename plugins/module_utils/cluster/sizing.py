@@ -12,8 +12,8 @@ import json
 import math
 import typing as t
 
-from ..aliases import Object
-from ..errors import BadInput
+from ..base.aliases import Object
+from ..base.errors import BadInput
 from ..k8s.quantities import format_quantity, parse_quantity
 from ..server.profiles import Profile
 from ..server.shards import has_message_storage

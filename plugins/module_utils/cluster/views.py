@@ -13,8 +13,8 @@ import re
 import typing as t
 from datetime import datetime
 
-from ..aliases import Object
-from ..compat import UTC
+from ..base.aliases import Object
+from ..base.compat import UTC
 from ..k8s import pod_diagnosis
 from ..k8s.api_server_peers import is_control_plane_node
 from ..k8s.event_messages import get_event_timestamp

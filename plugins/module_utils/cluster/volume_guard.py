@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
+from ..base.aliases import Object
 from ..k8s.objects import get_annotations
 from ..server import pod_scripts
 from ..server.profiles import Profile

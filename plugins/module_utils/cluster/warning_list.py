@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import ReadOnlyDict
+from ..base.aliases import ReadOnlyDict
 
 
 def merge_by_code(warnings: t.Sequence[ReadOnlyDict]) -> list[ReadOnlyDict]:

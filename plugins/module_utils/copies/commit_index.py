@@ -6,11 +6,11 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
+from ..base.aliases import Object
+from ..base.reasons import get_rule
 from ..cluster import content
 from ..cluster.model import Health, Member, Observation, Reason
 from ..cluster.raft import HealthLimits, get_leader_status_by_group, is_caught_up
-from ..reasons import get_rule
 from ..records.manifest import RecordSummary
 from ..records.volumes import OpenedGroup
 from ..server.content import RecordComparison, RecordDigest

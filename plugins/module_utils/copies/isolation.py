@@ -15,7 +15,7 @@ import copy
 import ipaddress
 import typing as t
 
-from ..aliases import Object
+from ..base.aliases import Object
 from ..cluster.names import COPY_OF_LABEL, MEMBER_CONTAINER, get_network_policy_name_for_copies
 from ..cluster.object_defaults import HELPER_POD_REQUESTS
 from ..cluster.views import find_server_container

@@ -11,24 +11,33 @@ import time
 import typing as t
 from dataclasses import dataclass
 
-from ..aliases import Object
+from ..base.aliases import Object
+from ..base.errors import (
+    Conflict,
+    Forbidden,
+    PcError,
+    Refused,
+    TimedOut,
+    Unauthorized,
+    Unreachable,
+    end_sentence,
+)
+from ..base.reasons import get_hint, get_rule
+from ..base.wait import Waiter, describe_wait, wait_scope
 from ..cluster import names
-from ..errors import Conflict, Forbidden, PcError, Refused, TimedOut, Unauthorized, Unreachable, end_sentence
-from ..k8s.client import Kube, ObjectList
-from ..k8s.event_messages import find_pod_creation_error, format_relevant_event
-from ..k8s.lookups import list_object_events
-from ..k8s.objects import get_container_status, get_exit_code, get_true_condition_types
-from ..k8s.pod_diagnosis import OOM_KILLED, START_FAILURE_REASONS, describe_abnormal_termination
-from ..kubectl_commands import format_secret_patch_command
-from ..operation.pending_pods import (
+from ..engine.pending_pods import (
     FAILED_CREATE_REASON,
     RUNTIME_TIMEOUT_TEXTS,
     choose_pending_timeout,
     explain_pending_pod,
     find_hint_for_error,
 )
-from ..reasons import get_hint, get_rule
-from ..wait import Waiter, describe_wait, wait_scope
+from ..k8s.client import Kube, ObjectList
+from ..k8s.event_messages import find_pod_creation_error, format_relevant_event
+from ..k8s.kubectl_commands import format_secret_patch_command
+from ..k8s.lookups import list_object_events
+from ..k8s.objects import get_container_status, get_exit_code, get_true_condition_types
+from ..k8s.pod_diagnosis import OOM_KILLED, START_FAILURE_REASONS, describe_abnormal_termination
 from . import jobs, mover_output
 from .jobs import BACKOFF_LIMIT, DataMoverConfig, DataMoverTask
 

@@ -12,9 +12,9 @@ import re
 import typing as t
 from dataclasses import dataclass, field
 
-from ..aliases import Object
+from ..base.aliases import Object
+from ..base.errors import BadInput
 from ..cluster.names import KEY_PREFIX
-from ..errors import BadInput
 from ..k8s.security import CONTAINER_SECURITY_CONTEXT
 
 DATA_MOUNT = "/data"  # the PVC that the task reads or fills

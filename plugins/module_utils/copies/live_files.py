@@ -12,8 +12,8 @@ from __future__ import annotations
 import posixpath
 import typing as t
 
-from ..aliases import Log
-from ..errors import Refused
+from ..base.aliases import Log
+from ..base.errors import Refused
 from ..records.volumes import HashedFile
 
 T = t.TypeVar("T")

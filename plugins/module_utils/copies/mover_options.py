@@ -10,14 +10,14 @@ import re
 import typing as t
 from dataclasses import replace
 
-from ..aliases import Object
+from ..base.aliases import Object
+from ..base.errors import BadInput, PcError
+from ..base.timing import STEP_TIMEOUT_SPEC
 from ..cluster import names, views
 from ..cluster.raft import MAX_LAG_SPEC
-from ..context import ModuleContext
-from ..errors import BadInput, PcError
+from ..engine.context import ModuleContext
 from ..k8s.option_validation import validate_pinned_image, validate_resources
 from ..k8s.security import DEFAULT_RUN_AS_USER, build_helper_pod_security_context, get_openshift_project_uid
-from ..timing import STEP_TIMEOUT_SPEC
 from .jobs import DataMoverConfig, extract_ca_certificates, validate_repository
 
 # CRI-O rejects an image name without a registry if the node has several search registries.

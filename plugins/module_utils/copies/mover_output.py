@@ -7,12 +7,12 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ..aliases import Object
-from ..errors import Refused
-from ..reasons import get_rule
+from ..base.aliases import Object
+from ..base.errors import Refused
+from ..base.reasons import get_rule
+from ..base.redact import format_safe_excerpt
+from ..base.untrusted import parse_json, parse_non_negative_int
 from ..records.volumes import HashedFile
-from ..redact import format_safe_excerpt
-from ..untrusted import parse_json, parse_non_negative_int
 from .jobs import BACKOFF_LIMIT, DATA_MOUNT
 
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 
-from ..errors import Forbidden, InvalidObject, Refused
+from ..base.errors import Forbidden, InvalidObject, Refused
 from ..k8s.client import Kube
 from . import jobs
 from .jobs import DataMoverConfig

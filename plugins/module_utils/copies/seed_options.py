@@ -6,15 +6,15 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
+from ..base.aliases import Object
+from ..base.errors import BadInput
+from ..base.untrusted import parse_non_negative_int
 from ..cluster import names
 from ..cluster.object_defaults import OBJECT_DEFAULTS_SPEC
-from ..context import ModuleContext
-from ..errors import BadInput
-from ..observers import create_operation_observer
-from ..operation.loop import WAIT_SPEC
-from ..untrusted import parse_non_negative_int
-from ..volumes.observe import StorageObserver
+from ..cluster.volumes.observe import StorageObserver
+from ..engine.context import ModuleContext
+from ..engine.loop import WAIT_SPEC
+from ..engine.observers import create_operation_observer
 from .live_clone import LiveFileCopier
 from .mover_options import RCLONE_SPEC, build_rclone_config
 from .snapshot_clone import VolumeCopier

@@ -14,13 +14,14 @@ import typing as t
 from copy import deepcopy
 from dataclasses import dataclass
 
-from ..aliases import Log, Object
+from ..base.aliases import Log, Object
+from ..base.errors import Forbidden, PcError, Refused, TimedOut, Unreachable, end_sentence
+from ..base.wait import Waiter, describe_wait, wait_scope
 from ..cluster.content import get_leader_log_indexes
 from ..cluster.model import EvaluatedState, Member, Pvc
 from ..cluster.names import SEED_KINDS, SEED_LABEL, find_data_pvc_template
 from ..cluster.observe import Observer
 from ..cluster.scheduling import is_out_of_service
-from ..errors import Forbidden, PcError, Refused, TimedOut, Unreachable, end_sentence
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.event_messages import format_relevant_event
 from ..k8s.lookups import list_object_events
@@ -47,7 +48,6 @@ from ..k8s.storage.volumes import (
 )
 from ..records.state_annotations import ReplacementRecord
 from ..server.metrics import RaftGroupView
-from ..wait import Waiter, describe_wait, wait_scope
 from . import commit_index, isolation, verification
 from .commit_index import LogIndexByGroup
 from .job_names import shorten_job_name

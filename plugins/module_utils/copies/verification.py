@@ -10,12 +10,17 @@ import time
 import typing as t
 from dataclasses import dataclass
 
-from ..aliases import Log, Object
+from ..base.aliases import Log, Object
+from ..base.errors import InvalidObject, PcError, Refused, end_sentence
+from ..base.redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
+from ..base.wait import Waiter, describe_wait, wait_scope
 from ..cluster import names, views
 from ..cluster.model import Member
 from ..cluster.names import COPY_OF_LABEL, POD_INDEX_LABEL, find_data_pvc_template
+from ..cluster.nodes import spread
 from ..cluster.observe import Observer
-from ..errors import InvalidObject, PcError, Refused, end_sentence
+from ..engine.helper_pods import poll_pods
+from ..engine.pending_pods import choose_pending_timeout, explain_pending_pod
 from ..k8s.api_server_peers import add_current_sources, find_api_server_policy_peers
 from ..k8s.client import Kube, check_configmaps_and_secrets_exist
 from ..k8s.lookups import list_api_server_cidrs_if_allowed, list_object_events
@@ -23,17 +28,12 @@ from ..k8s.namespace_limits import is_quota_error
 from ..k8s.objects import DISABLED_DNS_SETTINGS, get_exit_code
 from ..k8s.pod_diagnosis import describe_abnormal_termination
 from ..k8s.pod_references import find_configmap_and_secret_references
-from ..nodes import spread
-from ..operation.helper_pods import poll_pods
-from ..operation.pending_pods import choose_pending_timeout, explain_pending_pod
-from ..operation.pod_specs import disable_mesh_injection
 from ..records.volumes import HashedFile
-from ..redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
+from ..render.pod_specs import disable_mesh_injection
 from ..server.calls import read_member_records
 from ..server.content import RecordLists
 from ..server.metrics import RaftGroupView
 from ..server.pod_scripts import ENGINE_ROLE, VOLUME_GUARD, remove_script
-from ..wait import Waiter, describe_wait, wait_scope
 from . import isolation, jobs, mover_output
 from .job_runner import JobResult, JobRunner
 

@@ -9,9 +9,9 @@ import ipaddress
 import json
 import typing as t
 
-from ..aliases import Object
-from ..errors import BadInput
-from ..untrusted import try_parse_record
+from ..base.aliases import Object
+from ..base.errors import BadInput
+from ..base.untrusted import try_parse_record
 from .objects import get_annotations
 
 # Where the API server's traffic comes from: a CIDR, or a complete NetworkPolicy peer.

@@ -14,8 +14,8 @@ import time
 import typing as t
 from urllib.parse import urlencode
 
-from ..aliases import Object
-from ..errors import (
+from ..base.aliases import Object
+from ..base.errors import (
     Conflict,
     FieldConflict,
     Forbidden,
@@ -25,7 +25,7 @@ from ..errors import (
     Unreachable,
     end_sentence,
 )
-from ..untrusted import parse_json
+from ..base.untrusted import parse_json
 from .http import rest
 from .http.pod_request import PodRequest
 from .http.pod_routes import PodRouter

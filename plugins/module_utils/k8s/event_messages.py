@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ..aliases import Object
+from ..base.aliases import Object
 
 # Kubelet Events with this prefix only repeat the pod's status, for example "Error: ImagePullBackOff".
 GENERIC_KUBELET_ERROR_PREFIX = "Error: "

@@ -8,8 +8,8 @@ import contextlib
 import ipaddress
 import typing as t
 
-from ..aliases import Object
-from ..errors import Forbidden, PcError, Refused
+from ..base.aliases import Object
+from ..base.errors import Forbidden, PcError, Refused
 from . import api_server_peers
 from .api_server_peers import ApiServerSource
 from .client import Kube

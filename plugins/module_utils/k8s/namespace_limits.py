@@ -10,7 +10,7 @@ import re
 import typing as t
 from fractions import Fraction
 
-from ..aliases import Object
+from ..base.aliases import Object
 from .pod_resources import sum_resources
 from .quantities import format_quantity, parse_quantity
 from .selectors import matches_selector

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 
-from ..errors import Forbidden
+from ..base.errors import Forbidden
 from .client import Kube
 
 

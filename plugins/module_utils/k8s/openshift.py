@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from ..aliases import Object
-from ..errors import InvalidObject
-from ..wait import describe_wait, poll_until_timeout
+from ..base.aliases import Object
+from ..base.errors import InvalidObject
+from ..base.wait import describe_wait, poll_until_timeout
 from .client import Kube
 from .security import (
     CONTAINER_SECURITY_CONTEXT,

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import re
 
-from ..aliases import Object, ReadOnlyDict
-from ..errors import BadInput
+from ..base.aliases import Object, ReadOnlyDict
+from ..base.errors import BadInput
 from .quantities import parse_quantity
 
 MIN_SIZE_BYTES = 2**20  # no usable volume or memory size is smaller, so the unit must be missing or wrong

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
-from ..redact import format_safe_excerpt
+from ..base.aliases import Object
+from ..base.redact import format_safe_excerpt
 from .objects import get_container_status
 
 CRASH_LOOP_BACKOFF = "CrashLoopBackOff"

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 from fractions import Fraction
 
-from ..aliases import Object
+from ..base.aliases import Object
 from .objects import get_container_status
 from .quantities import parse_quantity
 

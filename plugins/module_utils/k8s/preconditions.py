@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
-from ..errors import Conflict, FieldConflict
+from ..base.aliases import Object
+from ..base.errors import Conflict, FieldConflict
 from .client import Kube
 from .objects import strip_server_fields
 

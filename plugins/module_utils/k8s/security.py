@@ -7,7 +7,7 @@ from __future__ import annotations
 import copy
 import re
 
-from ..aliases import Object
+from ..base.aliases import Object
 
 CONTAINER_SECURITY_CONTEXT = {"allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}}
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
+from ..base.aliases import Object
 
 
 def matches_selector(selector: Object | None, labels: t.Mapping[str, str]) -> bool:

@@ -7,8 +7,8 @@ from __future__ import annotations
 import typing as t
 from functools import partial
 
-from ..aliases import Object
-from ..errors import Refused
+from ..base.aliases import Object
+from ..base.errors import Refused
 from .client import Kube
 from .objects import get_annotations
 from .preconditions import write_unless_edited

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ..aliases import Object
+from ..base.aliases import Object
 from .event_messages import format_relevant_event
 from .objects import get_container_status, get_true_condition_types
 

@@ -6,16 +6,16 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object, Options
+from ..base.aliases import Object, Options
+from ..base.errors import PcError, Refused
 from ..cluster.layout import LAYOUT, get_layout
 from ..cluster.names import get_annotation
-from ..context import ModuleContext
-from ..definition import admin_credentials, member_dns
-from ..definition.settings import ClusterSpec
-from ..errors import PcError, Refused
+from ..engine.context import ModuleContext
+from ..engine.operation import Operation, Plan
 from ..k8s.client import require_statefulset
 from ..k8s.statefulset_patch import set_annotations
-from ..operation.operation import Operation, Plan
+from ..render import admin_credentials, member_dns
+from ..render.settings import ClusterSpec
 from ..server.mqtt_calls import MqttClient
 from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..server.protocol import MalformedReply

@@ -8,11 +8,11 @@ NetworkPolicy. This file has what a deployment would otherwise leave as it is.
 
 from __future__ import annotations
 
-from ..aliases import Object, Options
+from ..base.aliases import Object, Options
 from ..cluster import sizing, volume_guard
 from ..cluster.image_facts import ImageFacts
 from ..cluster.managed_broker import Broker
-from ..definition import probes
+from ..render import probes
 from ..server.pod_scripts import ENGINE_ROLE, LOAD_SUBSCRIPTIONS, get_scripts
 from ..server.profiles import Profile
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
+from ..base.aliases import Object
 from ..server import defaults, versions
 from ..server.defaults import NODE_TIMEOUT_KEY, TOPIC_REPLICAS_KEY, Settings
 from ..server.profiles import Profile

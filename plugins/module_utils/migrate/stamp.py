@@ -9,14 +9,14 @@ not a canary update that the user has started.
 
 from __future__ import annotations
 
-from ..aliases import Object
+from ..base.aliases import Object
 from ..cluster.history import has_unfinished_rollout
 from ..cluster.layout import LAYOUT, LAYOUT_ANNOTATION, get_layout
 from ..cluster.model import Reason
 from ..cluster.names import KEY_PREFIX
-from ..definition import field_ownership
 from ..k8s.http.rest import FIELD_MANAGER
 from ..k8s.objects import get_annotations
+from ..render import field_ownership
 
 CONVERTING_ANNOTATION = f"{KEY_PREFIX}converting"
 # Releases up to 0.6.0 stored the results of their timing trials.

@@ -4,11 +4,11 @@
 
 from __future__ import annotations
 
-from ..aliases import Object, Options
-from ..definition import ebs_parameters
-from ..definition.ebs_parameters import ALL_EBS_PROVISIONERS, AUTO_MODE_DRIVER
-from ..definition.storage_class import normalize_parameters, replace_parameters
-from ..errors import Refused
+from ..base.aliases import Object, Options
+from ..base.errors import Refused
+from ..render import ebs_parameters
+from ..render.ebs_parameters import ALL_EBS_PROVISIONERS, AUTO_MODE_DRIVER
+from ..render.storage_class import normalize_parameters, replace_parameters
 
 
 def keep_existing_parameters(

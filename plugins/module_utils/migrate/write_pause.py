@@ -12,16 +12,16 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from ..aliases import Object
+from ..base.aliases import Object
+from ..base.errors import Conflict, report_changed_on_error
+from ..base.wait import describe_wait, poll_until_timeout
 from ..cluster import names
 from ..cluster.layout import get_layout
-from ..context import ModuleContext
-from ..errors import Conflict, report_changed_on_error
+from ..engine.context import ModuleContext
+from ..engine.operation import Operation, Plan, run_operation
+from ..engine.stepwise import build_member_pod_at_expected_revision
 from ..k8s.objects import get_annotations, get_desired_ordinals, get_true_condition_types
-from ..operation.operation import Operation, Plan, run_operation
-from ..operation.pod_specs import is_blocking_pod
-from ..operation.stepwise import build_member_pod_at_expected_revision
-from ..wait import describe_wait, poll_until_timeout
+from ..render.pod_specs import is_blocking_pod
 
 PAUSE_ROLE = "pause"
 POLL_SECONDS = 0.2

@@ -8,9 +8,9 @@ import hashlib
 import typing as t
 from dataclasses import dataclass, field
 
-from ..aliases import Object
-from ..redact import sanitize_line
-from ..untrusted import REQUIRED, between, matching
+from ..base.aliases import Object
+from ..base.redact import sanitize_line
+from ..base.untrusted import REQUIRED, between, matching
 from .formats import serialize_record
 from .names import TRIAL_ANNOTATION_PREFIX
 

@@ -8,8 +8,8 @@ import dataclasses
 import json
 import typing as t
 
-from ..errors import Refused
-from ..untrusted import list_stored_fields, try_parse_record
+from ..base.errors import Refused
+from ..base.untrusted import list_stored_fields, try_parse_record
 
 FORMAT_VERSION = 1
 

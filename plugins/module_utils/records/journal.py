@@ -8,8 +8,8 @@ import json
 import typing as t
 from dataclasses import dataclass, field, replace
 
-from ..aliases import Object
-from ..untrusted import REQUIRED, DamagedRecord, Key, between, parse_record, try_parse_record
+from ..base.aliases import Object
+from ..base.untrusted import REQUIRED, DamagedRecord, Key, between, parse_record, try_parse_record
 from .formats import FORMAT_VERSION, to_json_value
 from .names import (
     BROKER_ID,

@@ -12,10 +12,10 @@ import typing as t
 from dataclasses import dataclass, field
 from datetime import datetime
 
-from ..aliases import Object
+from ..base.aliases import Object
+from ..base.untrusted import REQUIRED, DamagedRecord, between, matching, read_record
 from ..server.profiles import INTERNAL_KEY_PREFIX, PROFILES
 from ..server.shards import has_message_storage
-from ..untrusted import REQUIRED, DamagedRecord, between, matching, read_record
 from .names import BACKUP_ID_PATTERN, BROKER_ID, list_possible_broker_names
 from .volumes import Volume
 

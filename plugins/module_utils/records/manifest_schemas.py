@@ -16,8 +16,8 @@ ignores a new key would restore or delete the wrong data.
 
 from __future__ import annotations
 
-from ..aliases import Object
-from ..untrusted import DamagedRecord, read_record
+from ..base.aliases import Object
+from ..base.untrusted import DamagedRecord, read_record
 from .formats import to_json_value
 from .manifest import Manifest
 

@@ -8,8 +8,8 @@ import typing as t
 import zlib
 from dataclasses import dataclass, field
 
+from ..base.untrusted import between, try_parse_record
 from ..server.mqtt_records import TENANT, User
-from ..untrusted import between, try_parse_record
 from .formats import serialize_record
 
 MAX_LEDGER_BYTES = 64 << 20

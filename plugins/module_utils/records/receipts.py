@@ -13,9 +13,9 @@ import typing as t
 from dataclasses import dataclass, field
 from datetime import datetime
 
-from ..compat import UTC
-from ..redact import sanitize_line
-from ..untrusted import Key, between, try_parse_record
+from ..base.compat import UTC
+from ..base.redact import sanitize_line
+from ..base.untrusted import Key, between, try_parse_record
 
 MAX_ITEMS = 60  # the most items that are read from a list or an object
 MAX_TEXT_CHARS = 600

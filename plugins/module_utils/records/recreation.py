@@ -8,8 +8,8 @@ import json
 import typing as t
 from dataclasses import dataclass, field
 
-from ..aliases import Object
-from ..untrusted import Key, parse_json, read_record
+from ..base.aliases import Object
+from ..base.untrusted import Key, parse_json, read_record
 from .formats import FormatVersion, serialize_record
 
 

@@ -17,9 +17,9 @@ import zlib
 from dataclasses import dataclass, field
 from functools import cached_property
 
-from ..aliases import Object
-from ..errors import PcError
-from ..untrusted import DamagedRecord, parse_record, read_record, try_parse_record
+from ..base.aliases import Object
+from ..base.errors import PcError
+from ..base.untrusted import DamagedRecord, parse_record, read_record, try_parse_record
 from .formats import serialize_record
 from .manifest import BackupId, Manifest
 from .manifest_schemas import READABLE_SCHEMAS, SCHEMA, convert_stored_fields, to_stored_fields

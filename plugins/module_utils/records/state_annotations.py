@@ -7,8 +7,8 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field
 
-from ..errors import Refused, end_sentence
-from ..untrusted import REQUIRED, between, matching, parse_record
+from ..base.errors import Refused, end_sentence
+from ..base.untrusted import REQUIRED, between, matching, parse_record
 from . import formats
 
 NO_ORDINAL = -1  # the value of an ordinal field that refers to no member

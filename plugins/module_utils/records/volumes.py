@@ -8,7 +8,7 @@ import hashlib
 import typing as t
 from dataclasses import dataclass, field
 
-from ..untrusted import Key
+from ..base.untrusted import Key
 
 
 @dataclass(frozen=True)

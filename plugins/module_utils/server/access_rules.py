@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from ..untrusted import try_parse_record
+from ..base.untrusted import try_parse_record
 from .mqtt_records import User, build_request
 from .protocol import MalformedReply
 from .shards import format_topics

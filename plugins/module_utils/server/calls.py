@@ -14,11 +14,11 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 from functools import partial
 
-from ..errors import Forbidden, PcError, Refused, Unreachable, end_sentence
+from ..base.errors import Forbidden, PcError, Refused, Unreachable, end_sentence
+from ..base.wait import describe_wait, poll_until_timeout
 from ..k8s.client import Kube
 from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..k8s.http.rest import HttpResponse
-from ..wait import describe_wait, poll_until_timeout
 from . import metrics, protocol, records
 from .content import (
     APPLIED_ENTRIES_KEY,

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..untrusted import parse_non_negative_int
+from ..base.untrusted import parse_non_negative_int
 from .profiles import Profile, Version
 
 Settings = dict[str, int]  # "table.key" -> value

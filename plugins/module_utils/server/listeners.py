@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object
-from ..untrusted import parse_non_negative_int
+from ..base.aliases import Object
+from ..base.untrusted import parse_non_negative_int
 from . import toml
 from .engine_role import Registration
 from .profiles import Profile

@@ -10,8 +10,8 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from ..redact import format_safe_excerpt
-from ..untrusted import parse_json, parse_json_object, parse_non_negative_int
+from ..base.redact import format_safe_excerpt
+from ..base.untrusted import parse_json, parse_json_object, parse_non_negative_int
 from .profiles import Profile
 from .protocol import MalformedReply, decode_first_string_field, extract_first_message, format_body_excerpt
 

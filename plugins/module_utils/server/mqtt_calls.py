@@ -7,9 +7,9 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from ..errors import Refused, Unreachable, end_sentence
+from ..base.errors import Refused, Unreachable, end_sentence
+from ..base.redact import Redactor
 from ..k8s.client import Kube
-from ..redact import Redactor
 from . import engine_role, mqtt_records, shards
 from .calls import LONG_LIST_TIMEOUT_SECONDS, KeyValueClient
 from .mqtt_records import TENANT, Login, Subscription, User, build_request

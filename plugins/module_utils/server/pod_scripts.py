@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ..aliases import Object
+from ..base.aliases import Object
 from .command import Scripts, split_command
 from .pod_script_texts import TEXT_BY_FILE
 

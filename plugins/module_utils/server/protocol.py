@@ -12,8 +12,8 @@ import re
 import typing as t
 from urllib.parse import unquote
 
-from ..redact import format_safe_excerpt
-from ..untrusted import parse_non_negative_int
+from ..base.redact import format_safe_excerpt
+from ..base.untrusted import parse_non_negative_int
 from .profiles import Profile
 
 GRPC_WEB_HEADERS = {"Content-Type": "application/grpc-web+proto", "X-Grpc-Web": "1"}

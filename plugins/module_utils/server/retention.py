@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ..timing import MAX_RETENTION_SECONDS, MIN_RETENTION_SECONDS
+from ..base.timing import MAX_RETENTION_SECONDS, MIN_RETENTION_SECONDS
 from . import protocol
 from .mqtt_records import TENANT, build_request, encode_string
 from .profiles import Profile

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ..errors import Forbidden, Unreachable
+from ..base.errors import Forbidden, Unreachable
 from ..k8s.client import Kube
 from . import shards
 from .profiles import Profile

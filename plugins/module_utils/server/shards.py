@@ -17,7 +17,7 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from ..redact import sanitize_line
+from ..base.redact import sanitize_line
 from . import protocol
 from .profiles import Profile
 from .protocol import MalformedReply

@@ -11,7 +11,7 @@ import json
 import re
 import typing as t
 
-from ..compat import tomllib
+from ..base.compat import tomllib
 
 _BARE_KEY_PATTERN = re.compile(r"[A-Za-z0-9_-]+")
 

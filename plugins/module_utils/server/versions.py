@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ..errors import Refused
+from ..base.errors import Refused
 from .config_keys import format_version
 from .profiles import Profile, Version
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import re
 
-from ..errors import Forbidden, Unreachable
+from ..base.errors import Forbidden, Unreachable
 from ..k8s.client import Kube
 from .profiles import Profile
 

@@ -8,7 +8,7 @@ Its copy fails the backup, which then stores every volume. An unverified backup 
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.verify import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.restore.verify import (
     CONTENT_NOT_RECORDED_MESSAGE,
 )
 

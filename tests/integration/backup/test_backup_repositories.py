@@ -7,19 +7,19 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import restic
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backups import restic
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wait import Waiter
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.job_runner import JobRunner
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import DataMoverConfig
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_options import (
     DEFAULT_RESTIC_IMAGE,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import (
     build_pod_security_context,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.names import BackupRef
-from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backups.manifests import (
     MANIFEST_ANNOTATION,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.signed_manifest import (

@@ -8,7 +8,7 @@ import dataclasses
 import json
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render import (
     config,
     network,
     render,

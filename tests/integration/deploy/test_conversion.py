@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render.settings import (
     CONFIG_SPEC,
     STATEFULSET_SPEC,
 )

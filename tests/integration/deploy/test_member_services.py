@@ -7,10 +7,10 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render.settings import (
     STATEFULSET_SPEC,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
 
 from testbed import dns
 from tests.integration.support.cluster import NAME, kubectl, wait_healthy

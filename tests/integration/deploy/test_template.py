@@ -11,13 +11,13 @@ import json
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.rest import FIELD_MANAGER
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render import (
     config,
     network,
     render,
     settings,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.rest import FIELD_MANAGER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, Object, kubectl

@@ -7,13 +7,13 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.changes import ObjectChange
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.writes import apply_changes
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Conflict
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.statefulset_patch import (
     patch_unless_edited,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render.changes import ObjectChange
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render.writes import apply_changes
 
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until

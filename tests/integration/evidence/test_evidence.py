@@ -16,15 +16,15 @@ import stat
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.connection import AUTH_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.connection import AUTH_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.context import (
     CLUSTER_SPEC,
     ModuleContext,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence.run import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.evidence.run import (
     collect_support_bundle,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_evidence
 
 from tests.integration.support.access.operator_account import Operator, remove_permission

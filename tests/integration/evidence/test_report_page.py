@@ -12,8 +12,12 @@ import re
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report import files as report_files
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import parse_backup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.report import (
+    files as report_files,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.report.model import (
+    parse_backup,
+)
 
 from tests.integration.support.services.browser import Browser, Tab
 from tests.support.reports import (

@@ -11,11 +11,11 @@ import typing as t
 
 import pytest
 import urllib3
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.receipt import Receipt
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.receipts_and_events import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipt import Receipt
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipts_and_events import (
     save_receipt,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 
 from tests.integration.support.access.api_proxy import faulty_api_proxy
 from tests.integration.support.cluster import NAME, Cluster, Object, PlaybookResult

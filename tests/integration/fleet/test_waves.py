@@ -13,7 +13,7 @@ import pathlib
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.fleet import NOT_REACHED
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.fleet import NOT_REACHED
 
 from tests.integration.support.cluster import Object
 from tests.integration.support.playbooks.fleet_runs import TINY_CLUSTER_VARIABLES, Fleet

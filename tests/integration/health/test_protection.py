@@ -12,12 +12,12 @@ import subprocess
 import time
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.disruption_budget import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.disruption_budget import (
     block_evictions_temporarily,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import Lease
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.lease import Lease
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
 
 from testbed.packages import ensure_program
 from tests.integration.support.access.api_proxy import faulty_api_proxy

@@ -12,9 +12,11 @@ import pathlib
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.check import check_pvcs
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.context import ModuleContext
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.pvc_check.run import (
+    check_pvcs,
+)
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_pvc_check
 
 from tests.integration.support.access.operator_account import Operator

@@ -9,13 +9,13 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import receipts_and_events
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.receipt import Receipt
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.receipts_and_events import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import receipts_and_events
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipt import Receipt
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipts_and_events import (
     list_stored_receipts,
     store_receipt_in_configmap,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 
 from tests.integration.support.cluster import NAME, Object, kubectl
 

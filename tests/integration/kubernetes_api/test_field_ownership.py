@@ -5,7 +5,10 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict, FieldConflict
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import (
+    Conflict,
+    FieldConflict,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 
 from tests.integration.support.cluster import Object, kubectl

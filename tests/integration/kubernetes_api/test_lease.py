@@ -15,9 +15,9 @@ import typing as t
 
 import ansible_collections
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.lease import Lease
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import Lease
 
 from tests.integration.support.access.api_proxy import faulty_api_proxy
 from tests.integration.support.cluster import NAME, Object, kubectl

@@ -7,12 +7,12 @@ from __future__ import annotations
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.volumes import pvc_writes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.storage import pvc_deletion
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.storage.volume_specs import (
     build_pvc,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import pvc_writes
 
 from tests.integration.support.cluster import Cluster, Object
 from tests.integration.support.eventually import wait_until

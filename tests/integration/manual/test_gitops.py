@@ -9,8 +9,8 @@ import pathlib
 import shlex
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import disruption_budget
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import disruption_budget
 
 from tests.integration.membership.support import deploy_generation
 from tests.integration.support import gitops

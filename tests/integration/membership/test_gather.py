@@ -7,7 +7,9 @@ from __future__ import annotations
 import functools
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import gather
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.gather import (
+    decide as gather,
+)
 
 from tests.integration.support.cluster import NAME, Cluster
 from tests.integration.support.eventually import wait_until

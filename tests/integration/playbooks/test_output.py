@@ -9,7 +9,7 @@ import shlex
 import subprocess
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import run_summary
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import run_summary
 
 from tests.integration.support.cluster import COLLECTION, NAME, Cluster
 from tests.integration.support.playbooks import playbook_runs

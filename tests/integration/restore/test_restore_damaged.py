@@ -13,7 +13,7 @@ import tempfile
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backups.manifests import (
     MANIFEST_ANNOTATION,
 )
 

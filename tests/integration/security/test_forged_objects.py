@@ -15,8 +15,8 @@ import threading
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.lease import Lease
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import Lease
 
 from tests.integration.support.access import another_team, attacks
 from tests.integration.support.access.attacks import Attacker

@@ -8,11 +8,13 @@ import json
 import time
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade import images
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.pull import (
+    pre_pull_image,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import images
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.pull import pre_pull_image
 
 from tests.integration.support.cluster import Object, kubectl
 from tests.integration.support.eventually import wait_until

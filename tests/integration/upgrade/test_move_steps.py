@@ -12,15 +12,19 @@ import typing as t
 from unittest import mock
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.connection import AUTH_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes import drain
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.connection import AUTH_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.context import (
     CLUSTER_SPEC,
     ModuleContext,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import drain
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import drain as drain_run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.moves import node_changes
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade import (
+    drain as drain_run,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.moves import (
+    node_changes,
+)
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_restart
 
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl, wait_healthy

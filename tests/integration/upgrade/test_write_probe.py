@@ -11,10 +11,8 @@ import time
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.write_probe import WriteProbe
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.write_probe import (
-    WriteProbe,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.integration.support.access.api_proxy import faulty_api_proxy

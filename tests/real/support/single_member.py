@@ -5,7 +5,7 @@
 import os
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import sizing
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import config, settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render import config, settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import profiles, toml
 
 MAX_WRITE_AHEAD_BYTES = sizing.MAX_WRITE_AHEAD_BYTES

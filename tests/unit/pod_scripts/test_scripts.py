@@ -9,6 +9,9 @@ import socket
 import subprocess
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.status.log_hold import (
+    FAILURE_LINE,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import (
     engine_role,
     log_hold,
@@ -19,7 +22,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.pod_script_texts import (
     TEXT_BY_FILE,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.status.log_hold import FAILURE_LINE
 
 from tests.integration.support.members.broker_records import encode_bincode
 from tools.pod_scripts import FOLDER

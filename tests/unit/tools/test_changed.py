@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """`make test-changed` selects the cluster tests of the changed files."""
 
+import re
 import subprocess
 
 import pytest
@@ -9,7 +10,7 @@ import pytest
 from tools.environment import ROOT
 from tools.suites import test_changed
 
-EXPAND = "plugins/module_utils/expand/plan.py"
+EXPAND = "plugins/module_utils/operations/expand/plan.py"
 CORE = "integration CORE=1 TESTS=tests/integration"
 
 
@@ -18,13 +19,13 @@ CORE = "integration CORE=1 TESTS=tests/integration"
     [
         (["README.md", "roles/wake/README.md", "tests/unit/test_docs.py"], []),
         ([EXPAND, "tests/integration/expand/test_expand.py"], ["integration TESTS=tests/integration/expand"]),
-        (["plugins/module_utils/nodes/deleted.py"], ["nodes TESTS=tests/nodes"]),
+        (["plugins/module_utils/cluster/nodes/deleted.py"], ["nodes TESTS=tests/nodes"]),
         (["tests/integration/expand/test_deleted.py"], []),
         (
             ["roles/wake/tasks/main.yml", "molecule/shared/verify_health.yml"],
             ["molecule SCENARIOS=default wake"],
         ),
-        (["plugins/module_utils/wait.py"], [CORE]),
+        (["plugins/module_utils/base/wait.py"], [CORE]),
         (["testbed/dns.py"], [CORE]),
         (["tests/integration/support/cluster.py"], [CORE]),
         (
@@ -43,8 +44,11 @@ def test_a_changed_helper_selects_the_tests_that_import_it():
 
 
 def test_make_test_changed_maps_every_module_utils_package_to_test_paths_that_exist():
-    packages = {path.parent.name for path in ROOT.glob("plugins/module_utils/*/*.py")}
-    assert packages == set(test_changed.TESTS_BY_PACKAGE)
+    utils = ROOT / "plugins/module_utils"
+    folders = {str(path.parent.relative_to(utils)) for path in utils.rglob("*/__init__.py")}
+    packages = set(test_changed.TESTS_BY_PACKAGE)
+    assert {name for name in folders if re.fullmatch(r"operations/\w+|(?!operations)\w+", name)} <= packages
+    assert packages <= folders
     for package in packages:
         tests = set(test_changed._select_for_product(f"plugins/module_utils/{package}/any.py"))
         assert all((ROOT / test).exists() for test in tests - {test_changed.CORE}), package

@@ -39,7 +39,7 @@ def edit(monkeypatch):
 
 
 def test_editing_plugin_code_makes_test_all_rerun_every_part_and_cluster_test_that_uses_the_plugins(edit):
-    parts, tests = edit("plugins/module_utils/errors.py")
+    parts, tests = edit("plugins/module_utils/base/errors.py")
     assert parts == PARTS - {"lint", "unit", "testbed-lint", "testbed-checks"}
     assert tests == set(fnmatch.filter(inputs.list_checkout_files(), "tests/integration/*/test_*.py"))
 

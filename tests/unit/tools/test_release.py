@@ -20,7 +20,7 @@ from tools.support.progress import ToolError
 VERSION = version.read_version()
 FILES = (
     *("galaxy.yml", "README.md", "CHANGELOG.rst", "changelogs/changelog.yaml", ".gitignore"),
-    *("meta/runtime.yml", "plugins/module_utils/version.py", "plugins/modules/pc_health.py"),
+    *("meta/runtime.yml", "plugins/module_utils/base/version.py", "plugins/modules/pc_health.py"),
 )
 COMMIT_TIME = 1_700_000_000
 
@@ -96,7 +96,7 @@ def test_make_release_rejects_a_checkout_with_modified_or_untracked_files(checko
     [
         ("changelogs/changelog.yaml", "changelog has no entry"),
         ("CHANGELOG.rst", "changelog has no entry"),
-        ("plugins/module_utils/version.py", "make reference"),
+        ("plugins/module_utils/base/version.py", "make reference"),
     ],
 )
 def test_make_release_fails_if_the_changelog_or_version_py_does_not_have_the_release_version(

@@ -73,7 +73,7 @@ def test_documented_client_and_python_are_the_oldest_tested_versions() -> None:
     assert f"python >= 3.{OLDEST.python_minor}" in (ROOT / "plugins/doc_fragments/attributes.py").read_text()
     assert (
         f"need Python 3.{OLDEST.python_minor} or newer"
-        in (ROOT / "plugins/module_utils/compat.py").read_text()
+        in (ROOT / "plugins/module_utils/base/compat.py").read_text()
     )
     assert (
         yaml.safe_load((ROOT / "tests/config.yml").read_text())["modules"]["python_requires"]

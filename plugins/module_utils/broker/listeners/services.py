@@ -16,19 +16,19 @@ import copy
 import json
 import typing as t
 
-from ...aliases import Object
+from ...base.aliases import Object
 from ...cluster import broker_service
 from ...cluster.broker_names import BrokerSettings
 from ...cluster.broker_service import EXTERNAL_LABEL, METADATA_FIELDS, NODE_PORTS_ANNOTATION
 from ...cluster.managed_broker import read_services
 from ...cluster.model import Reason
-from ...definition.changes import ObjectChange
-from ...definition.writes import apply_changes
 from ...k8s.client import Kube
+from ...render.broker import exposure
+from ...render.broker.render import BrokerObjects
+from ...render.changes import ObjectChange
+from ...render.writes import apply_changes
 from ..members import Members
 from ..plan import dry_run_object
-from ..render import BrokerObjects
-from . import exposure
 
 
 class ServicePlan(t.NamedTuple):

@@ -12,9 +12,10 @@ import math
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
+from ...base.errors import Refused, Unreachable
+from ...base.wait import describe_wait
 from ...cluster.broker_names import BROKER_ID, get_pod_name
-from ...context import ModuleContext
-from ...errors import Refused, Unreachable
+from ...engine.context import ModuleContext
 from ...k8s.http.connections import MAX_POOL_CONNECTIONS
 from ...server import consumer_offsets
 from ...server.calls import LONG_LIST_TIMEOUT_SECONDS
@@ -22,7 +23,6 @@ from ...server.consumer_offsets import Group, Offset
 from ...server.protocol import GrpcCall, MalformedReply
 from ...server.shard_calls import read_shard_offsets
 from ...server.shards import Shard
-from ...wait import describe_wait
 from ..members import Members
 from .topics import list_shards
 

@@ -7,9 +7,9 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from ...context import ModuleContext
-from ...definition.message_placement import has_script
-from ...errors import Refused, Unreachable
+from ...base.errors import Refused, Unreachable
+from ...engine.context import ModuleContext
+from ...engine.message_placement import has_script
 from ...server import engine_role
 from ...server.engine_role import ROLE, SYSTEM_TOPICS
 from ...server.mqtt_records import TENANT, Topic

@@ -7,13 +7,13 @@ from __future__ import annotations
 import secrets
 import typing as t
 
+from ...base.errors import Refused
+from ...base.spelling.durations import SECONDS, convert_duration, format_seconds
 from ...cluster.managed_broker import Broker
-from ...context import ModuleContext
-from ...errors import Refused
+from ...engine.context import ModuleContext
 from ...server import mqtt_records, retention
 from ...server.pod_scripts import MESSAGE_RETENTION, get_scripts
 from ...server.retention import DEFAULT_SECONDS
-from ...spelling.durations import SECONDS, convert_duration, format_seconds
 from ..members import Members
 from .placement_findings import OPT_IN_HINT
 

@@ -12,13 +12,13 @@ import dataclasses
 import secrets
 import typing as t
 
-from ...aliases import Object
+from ...base.aliases import Object
+from ...base.errors import PcError, Refused
 from ...cluster.broker_names import BROKER_ID
 from ...cluster.managed_broker import find_managed_broker
 from ...cluster.model import Reason
-from ...context import ModuleContext
-from ...errors import PcError, Refused
-from ...operation.operation import run_operation
+from ...engine.context import ModuleContext
+from ...engine.operation import run_operation
 from ...server import shards
 from ...server.mqtt_calls import MqttClient
 from ...server.protocol import GrpcCall

@@ -4,11 +4,11 @@
 
 from __future__ import annotations
 
-from ...aliases import Object
+from ...base.aliases import Object
+from ...base.errors import Refused
 from ...cluster.managed_broker import request_restart
 from ...copies.seed_options import parse_discard_messages_option
-from ...definition import message_placement
-from ...errors import Refused
+from ...engine import message_placement
 from ...server.shards import PROBE_TOPICS, format_topics
 from ..members import Members
 from ..operation import BrokerOperation

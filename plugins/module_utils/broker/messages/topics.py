@@ -7,13 +7,13 @@ from __future__ import annotations
 import time
 import typing as t
 
-from ...errors import Refused, TimedOut
+from ...base.errors import Refused, TimedOut
+from ...base.wait import Waiter, describe_wait
 from ...server import mqtt_records
 from ...server.mqtt_calls import MqttClient
 from ...server.mqtt_records import Topic
 from ...server.shard_calls import read_all_shards
 from ...server.shards import PROBE_TOPICS, Shard, build_unregister_node_request, format_topics
-from ...wait import Waiter, describe_wait
 from ..members import Members
 
 POLL_SECONDS = 0.5

@@ -6,14 +6,14 @@ from __future__ import annotations
 
 import typing as t
 
-from ...aliases import Object
-from ...backup.freshness import check_recent_backup
+from ...backups.freshness import check_recent_backup
+from ...base.aliases import Object
+from ...base.errors import Refused, raise_first
 from ...cluster.managed_broker import Broker
-from ...errors import Refused, raise_first
+from ...copies.trial import rules
+from ...copies.trial.records import save_records
+from ...copies.trial.run import ImageTrial
 from ...server import pod_scripts, retention
-from ...trial import rules
-from ...trial.records import save_records
-from ...trial.run import ImageTrial
 
 FRESH_BACKUP_HOURS = 1
 

@@ -15,17 +15,17 @@ import copy
 import typing as t
 from functools import partial
 
-from ...aliases import Object
+from ...base.aliases import Object
+from ...base.errors import Conflict, InvalidObject
 from ...cluster.broker_names import BROKER_LABEL, CONFIG_FILE, CONTAINER, MEMBERS_ANNOTATION, is_managed
 from ...cluster.managed_broker import Broker, get_secret_of_volume
 from ...cluster.server_files import ServerFiles, encode
-from ...context import ModuleContext
-from ...errors import Conflict, InvalidObject
+from ...engine.context import ModuleContext
 from ...k8s.preconditions import write_unless_edited
-from ...operation.pod_specs import REVISION_LABEL, build_owner_reference
+from ...render.broker.config import TLS_DIR
+from ...render.pod_specs import REVISION_LABEL, build_owner_reference
 from ...server import toml
 from ...server.profiles import find_server_container
-from ..config import TLS_DIR
 
 COPY_VOLUME = "last-working"
 

@@ -13,7 +13,9 @@ import contextlib
 import datetime
 import typing as t
 
-from ...aliases import Object
+from ...base.aliases import Object
+from ...base.errors import PcError, Refused, end_sentence, raise_first
+from ...base.wait import Waiter
 from ...cluster import broker_names, sizing, views
 from ...cluster.broker_names import BROKER_ID, CONTAINER, OFFSETS_ANNOTATION, RESTART_ANNOTATION
 from ...cluster.managed_broker import (
@@ -24,22 +26,20 @@ from ...cluster.managed_broker import (
     request_restart,
 )
 from ...cluster.server_exit import MEMORY_HINT
-from ...context import ModuleContext
-from ...definition import message_placement
-from ...definition.new_pod_check import NewPodCheck, ServerPods
-from ...errors import PcError, Refused, end_sentence, raise_first
+from ...engine import message_placement
+from ...engine.context import ModuleContext
+from ...engine.new_pods.image_check import explain_unusable_image, find_working_image
+from ...engine.new_pods.new_pod_check import NewPodCheck, ServerPods
+from ...engine.new_pods.placeholders import FitCheck
+from ...engine.operation import run_operation
+from ...engine.pod_termination import wait_until_pods_are_gone
+from ...engine.volumes import broker_pvc_act
+from ...engine.volumes.reclaim_policy import retain_volumes
 from ...k8s.client import Kube
-from ...nodes.placeholders import FitCheck
-from ...operation.operation import run_operation
-from ...operation.pod_termination import wait_until_pods_are_gone
 from ...server import pod_scripts
 from ...server.listeners import list_cache_script_arguments
 from ...server.pod_scripts import LOST_WRITES, MESSAGE_RETENTION, VOLUME_GUARD
 from ...server.protocol import GrpcCall
-from ...trial.image_check import explain_unusable_image, find_working_image
-from ...volumes import broker_pvc_act
-from ...volumes.reclaim_policy import retain_volumes
-from ...wait import Waiter
 from ..members import Members, read_members
 from ..messages import placement, retention, shared_subscriptions
 from ..messages.offsets import plan_rewinds

@@ -8,25 +8,25 @@ import contextlib
 import copy
 import time
 
+from ...base.errors import Conflict, Refused, end_sentence
+from ...base.timing import STUCK_TIMEOUT_SECONDS
+from ...base.wait import describe_wait
 from ...cluster import broker_names, broker_outage, sizing, views
 from ...cluster.broker_names import CONTAINER, RESTART_ANNOTATION
 from ...cluster.managed_broker import Broker, find_managed_broker, patch_statefulset, read_broker
 from ...cluster.related_objects import add_autoscaler_status
 from ...cluster.server_exit import LOG_IN_STATUS, MEMORY_HINT, explain_exit
-from ...context import ModuleContext
-from ...definition.message_placement import read_broker_config
-from ...errors import Conflict, Refused, end_sentence
+from ...engine import helper_pods
+from ...engine.context import ModuleContext
+from ...engine.message_placement import read_broker_config
+from ...engine.new_pods.placeholders import AUTOSCALER_REACTION_SECONDS
+from ...engine.pending_pods import choose_pending_timeout
 from ...k8s.client import Kube
 from ...k8s.event_messages import format_relevant_event
 from ...k8s.lookups import list_object_events
-from ...nodes.placeholders import AUTOSCALER_REACTION_SECONDS
-from ...operation import helper_pods
-from ...operation.pending_pods import choose_pending_timeout
 from ...server import listeners
 from ...server.pod_scripts import Scripts, set_scripts
 from ...server.profiles import find_server_container
-from ...timing import STUCK_TIMEOUT_SECONDS
-from ...wait import describe_wait
 from ..members import Members
 from ..storage.volume import raise_if_lost
 from . import self_recovery

@@ -7,17 +7,17 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ...base.errors import Refused
 from ...cluster import certificate
 from ...cluster.broker_names import DIGEST_ANNOTATION, is_managed
 from ...cluster.managed_broker import Broker
 from ...cluster.server_exit import MEMORY_HINT
 from ...cluster.server_files import ServerFiles
-from ...context import ModuleContext
-from ...errors import Refused
+from ...engine.context import ModuleContext
 from ...k8s.pod_diagnosis import OOM_KILLED
-from ..config import list_changed_settings
+from ...render.broker.config import list_changed_settings
+from ...render.broker.render import compute_digest
 from ..members import Members
-from ..render import compute_digest
 from . import last_working, trial
 
 _CERTIFICATE = "certificate"

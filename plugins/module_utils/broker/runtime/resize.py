@@ -14,20 +14,20 @@ import typing as t
 from dataclasses import replace
 from functools import partial
 
-from ...aliases import Object
+from ...base.aliases import Object
+from ...base.errors import Conflict, TimedOut, end_sentence
+from ...base.timing import STUCK_TIMEOUT_SECONDS
+from ...base.wait import describe_wait
 from ...cluster import history
 from ...cluster.broker_names import RESIZE_ANNOTATION, get_pod_name
 from ...cluster.managed_broker import Broker, patch_statefulset
-from ...context import ModuleContext
-from ...definition.changes import ObjectChange
-from ...definition.writes import apply_changes
-from ...errors import Conflict, TimedOut, end_sentence
+from ...engine import resize_rules
+from ...engine.context import ModuleContext
+from ...engine.pod_resize import cancel_resize, explain_why_pods_cannot_resize, request_resize
 from ...k8s.preconditions import write_unless_edited
-from ...operation import resize_rules
-from ...operation.pod_resize import cancel_resize, explain_why_pods_cannot_resize, request_resize
-from ...operation.pod_specs import REVISION_LABEL
-from ...timing import STUCK_TIMEOUT_SECONDS
-from ...wait import describe_wait
+from ...render.changes import ObjectChange
+from ...render.pod_specs import REVISION_LABEL
+from ...render.writes import apply_changes
 from . import last_working
 from .pod import POLL_SECONDS, require_broker
 

@@ -7,11 +7,11 @@
 
 from __future__ import annotations
 
-from ...aliases import Object
+from ...base.aliases import Object
 from ...cluster.image_facts import ImageFacts
+from ...cluster.nodes.spread import build_preferred_anti_affinity
 from ...cluster.scheduling import HOSTNAME_LABEL
-from ...definition.probes import STARTUP_PROBE_TIMING, build_port_startup_probe
-from ...nodes.spread import build_preferred_anti_affinity
+from ...render.probes import STARTUP_PROBE_TIMING, build_port_startup_probe
 from ...server import pod_scripts
 from ...server.listeners import list_cache_script_arguments
 from ...server.pod_scripts import BROKER_ALIVE, LOAD_SUBSCRIPTIONS, TOPIC_REPAIR, Scripts

@@ -7,20 +7,21 @@ from __future__ import annotations
 import secrets
 from dataclasses import replace
 
-from ...aliases import Object
+from ...base.aliases import Object
+from ...base.errors import InvalidObject, end_sentence
 from ...cluster.broker_names import CONTAINER
 from ...cluster.managed_broker import Broker
 from ...cluster.server_exit import explain_exit
 from ...cluster.server_files import ServerFiles
-from ...context import ModuleContext
-from ...errors import InvalidObject, end_sentence
+from ...copies.trial import objects
+from ...engine import helper_pods
+from ...engine.context import ModuleContext
 from ...k8s.objects import get_container_status, get_true_condition_types
 from ...k8s.quantities import parse_quantity
-from ...operation import helper_pods, pod_specs
+from ...render import pod_specs
+from ...render.broker.config import MQTT_PORTS, render_trial_config
 from ...server.pod_scripts import SHELL
 from ...server.profiles import Profile
-from ...trial import objects
-from ..config import MQTT_PORTS, render_trial_config
 from ..members import Members
 
 POLL_SECONDS = 0.5

@@ -11,23 +11,23 @@ import time
 import typing as t
 from dataclasses import replace
 
+from ...base.errors import Refused, retry_on_conflict
+from ...base.timing import STUCK_TIMEOUT_SECONDS
+from ...base.wait import describe_wait
 from ...cluster import pvc_findings
 from ...cluster.broker_names import get_pod_name, get_pvc_name
 from ...cluster.managed_broker import Broker, patch_statefulset
 from ...cluster.model import Pvc
-from ...context import ModuleContext
-from ...errors import Refused, retry_on_conflict
+from ...cluster.volumes import broker_pvc
+from ...cluster.volumes.findings import explain_not_expandable
+from ...cluster.volumes.observe import find_relevant_event_time
+from ...engine.context import ModuleContext
+from ...engine.volumes.broker_pvc_act import add_usage, read_view
 from ...k8s.event_messages import format_relevant_event
 from ...k8s.lookups import list_object_events
 from ...k8s.option_validation import validate_size
 from ...k8s.quantities import parse_quantity
 from ...server.write_failures import read_failed_write_count
-from ...timing import STUCK_TIMEOUT_SECONDS
-from ...volumes import broker_pvc
-from ...volumes.broker_pvc_act import add_usage, read_view
-from ...volumes.findings import explain_not_expandable
-from ...volumes.observe import find_relevant_event_time
-from ...wait import describe_wait
 from ..members import read_members
 from ..runtime import lifecycle
 from ..runtime.pod import require_broker

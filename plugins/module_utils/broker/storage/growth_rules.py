@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import enum
 
-from ...aliases import Object
+from ...base.aliases import Object
 from ...cluster import pvc_findings
 from ...cluster.broker_names import SIZE_ANNOTATION
 from ...cluster.model import Pvc, VolumeUsage

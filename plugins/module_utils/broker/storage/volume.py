@@ -8,15 +8,20 @@ import time
 import typing as t
 from dataclasses import replace
 
-from ...aliases import Object
+from ...base.aliases import Object
+from ...base.errors import Refused, raise_first, retry_on_conflict
+from ...base.wait import describe_wait
 from ...cluster import names
 from ...cluster.broker_names import BROKER_ID, BROKER_LABEL, PERMIT_FILE, get_pvc_name, is_managed
 from ...cluster.broker_outage import explain_unusable_volume
 from ...cluster.managed_broker import Broker, read_pvc
 from ...cluster.model import Reason
-from ...context import ModuleContext
-from ...definition import leftover_volumes
-from ...errors import Refused, raise_first, retry_on_conflict
+from ...cluster.volumes import used_together
+from ...cluster.volumes.broker_pvc import report_loss
+from ...cluster.volumes.kept import build_replacement_annotation
+from ...engine.context import ModuleContext
+from ...engine.volumes import pvc_writes, reclaim_policy
+from ...engine.volumes.broker_pvc_act import plan_pvc_for_volume
 from ...k8s.rbac import table
 from ...k8s.storage import locations
 from ...k8s.storage.volume_specs import build_reclaim_policy_patch
@@ -27,12 +32,8 @@ from ...k8s.storage.volumes import (
     reserve_volume_again,
     try_list_volumes,
 )
+from ...render import leftover_volumes
 from ...server.shards import format_topics
-from ...volumes import pvc_writes, reclaim_policy, used_together
-from ...volumes.broker_pvc import report_loss
-from ...volumes.broker_pvc_act import plan_pvc_for_volume
-from ...volumes.kept import build_replacement_annotation
-from ...wait import describe_wait
 from ..members import Members
 from ..messages.topics import list_topics_stored_only_on
 

@@ -12,11 +12,11 @@ from collections import deque
 from dataclasses import dataclass
 from urllib.parse import urlencode
 
+from ...base.errors import PcError
+from ...base.untrusted import read_record, try_parse_record
 from ...cluster.broker_names import get_pod_name
-from ...errors import PcError
 from ...k8s.http.pod_request import PodRequest, PortForwardUnavailable
 from ...server.mqtt_records import TENANT
-from ...untrusted import read_record, try_parse_record
 from ..members import Members
 
 PAGE_SIZE = 100  # the server lists no more connections for one filter, whatever the page

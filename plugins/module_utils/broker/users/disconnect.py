@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ...cluster.managed_broker import find_managed_broker
-from ...context import ModuleContext
+from ...engine.context import ModuleContext
 from ..members import Members
 from ..runtime import lifecycle
 from .revocation import explain_restart

@@ -7,11 +7,11 @@ from __future__ import annotations
 import secrets
 import typing as t
 
-from ...aliases import Object
+from ...base.aliases import Object
+from ...base.errors import Refused
 from ...cluster.broker_names import get_login_secret_name
-from ...context import ModuleContext
-from ...definition import admin_credentials
-from ...errors import Refused
+from ...engine.context import ModuleContext
+from ...render import admin_credentials
 from ...server.mqtt_records import PUBLISHED_LOGIN, Login
 from ..members import Members
 from .revocation import revoke

@@ -13,12 +13,12 @@ import contextlib
 import time
 import typing as t
 
+from ...base.wait import describe_wait
 from ...cluster.broker_names import RESTART_ANNOTATION
 from ...cluster.managed_broker import Broker, find_managed_broker, patch_statefulset, request_restart
-from ...context import ModuleContext
+from ...engine.context import ModuleContext
 from ...server.mqtt_records import TENANT
 from ...server.shards import format_topics
-from ...wait import describe_wait
 from ..members import Members
 from .connections import NoAnswer, find_connected_users, read_cached_users
 

@@ -9,13 +9,13 @@ import typing as t
 from dataclasses import dataclass
 from functools import partial
 
-from ...aliases import Object
+from ...base.aliases import Object
+from ...base.errors import Refused, report_changed_on_error
 from ...cluster.broker_names import get_login_secret_name
-from ...context import ModuleContext
-from ...definition.admin_credentials import build_secret
-from ...errors import Refused, report_changed_on_error
+from ...engine.context import ModuleContext
 from ...k8s.preconditions import write_unless_edited
 from ...records.mqtt import Ledger, Users, decode_ledger, encode_ledger
+from ...render.admin_credentials import build_secret
 from ...server.mqtt_calls import MqttClient
 from ...server.mqtt_records import PUBLISHED_LOGIN, TENANT, User
 from ...server.shards import format_topics

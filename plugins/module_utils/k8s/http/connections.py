@@ -16,8 +16,8 @@ import typing as t
 import warnings
 from urllib.parse import urlsplit
 
-from ... import compat
-from ...errors import PcError
+from ...base import compat
+from ...base.errors import PcError
 from ..login import auth, core_client, credentials, proxies
 
 with contextlib.suppress(ImportError):  # the login reports the missing library

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...errors import Unreachable
+from ...base.errors import Unreachable
 
 
 class PodRequest(t.NamedTuple):

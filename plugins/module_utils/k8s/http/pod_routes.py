@@ -18,7 +18,7 @@ import time
 import typing as t
 from concurrent.futures import FIRST_COMPLETED, Future, wait
 
-from ...errors import Unreachable
+from ...base.errors import Unreachable
 from .pod_request import PodRequest, PortClosed, PortForwardUnavailable
 from .rest import HttpResponse
 from .transport import ConnectionLost, Transport

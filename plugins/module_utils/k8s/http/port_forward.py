@@ -23,8 +23,8 @@ import time
 import typing as t
 import weakref
 
-from ...errors import Unreachable, end_sentence
-from ...redact import format_safe_excerpt
+from ...base.errors import Unreachable, end_sentence
+from ...base.redact import format_safe_excerpt
 from . import rest
 from .pod_request import PodRequest, PortClosed, PortForwardUnavailable
 from .rest import HttpResponse

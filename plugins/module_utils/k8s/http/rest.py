@@ -9,8 +9,8 @@ import re
 import typing as t
 from urllib.parse import quote, urlencode
 
-from ...aliases import Object
-from ...errors import (
+from ...base.aliases import Object
+from ...base.errors import (
     ApiServerFailing,
     Conflict,
     FieldConflict,
@@ -21,8 +21,8 @@ from ...errors import (
     Unreachable,
     end_sentence,
 )
-from ...redact import format_safe_excerpt
-from ...untrusted import parse_json, parse_non_negative_int
+from ...base.redact import format_safe_excerpt
+from ...base.untrusted import parse_json, parse_non_negative_int
 
 # Patches and applies share this name. Users have configured their GitOps tools with it, so it must stay.
 FIELD_MANAGER = "robustmq.placement_center"

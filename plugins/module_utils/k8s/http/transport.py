@@ -12,7 +12,7 @@ import time
 import typing as t
 import zlib
 
-from ...errors import PcError, Unauthorized
+from ...base.errors import PcError, Unauthorized
 from ..login import auth, credential_expiry, credentials
 from . import rest
 from .connections import Connection, open_connection

@@ -14,9 +14,9 @@ import os
 import typing as t
 from urllib.parse import quote, urlsplit
 
-from ...aliases import Object, ReadOnlyDict
-from ...errors import BadInput, Refused
-from ...redact import Redactor
+from ...base.aliases import Object, ReadOnlyDict
+from ...base.errors import BadInput, Refused
+from ...base.redact import Redactor
 from . import core_client, credential_plugins, credentials, kubeconfig, proxies
 from .kubeconfig import REFETCH_KUBECONFIG_HINT, Context, Document, Entry, build_settings_error
 

@@ -13,10 +13,10 @@ import tempfile
 import threading
 import typing as t
 
-from ... import compat
-from ...aliases import Object
-from ...errors import MissingLibrary, PcError
-from ...redact import format_safe_excerpt
+from ...base import compat
+from ...base.aliases import Object
+from ...base.errors import MissingLibrary, PcError
+from ...base.redact import format_safe_excerpt
 from . import credentials
 from .kubeconfig import OTHER_KUBECONFIG_HINT, build_settings_error
 

@@ -9,8 +9,8 @@ import re
 import typing as t
 from datetime import datetime
 
-from ...compat import UTC
-from ...untrusted import parse_json
+from ...base.compat import UTC
+from ...base.untrusted import parse_json
 
 EXPIRY_WARNING_DAYS = 30
 

@@ -14,9 +14,9 @@ import threading
 import typing as t
 from concurrent.futures import Future, wait
 
-from ...aliases import Object
-from ...errors import Unauthorized, end_sentence
-from ...redact import format_safe_excerpt
+from ...base.aliases import Object
+from ...base.errors import Unauthorized, end_sentence
+from ...base.redact import format_safe_excerpt
 from ..http.rest import LOG_IN_AGAIN_HINT
 from . import core_client, credentials
 from .core_client import Login

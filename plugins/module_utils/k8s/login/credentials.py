@@ -8,7 +8,7 @@ import contextlib
 import tempfile
 import typing as t
 
-from ...redact import Redactor
+from ...base.redact import Redactor
 
 T = t.TypeVar("T")
 _used_secrets: set[str] = set()  # includes credentials that have been replaced since

@@ -18,10 +18,10 @@ import json
 import os
 import typing as t
 
-from ... import compat
-from ...aliases import ReadOnlyDict
-from ...errors import Refused, Unreachable, end_sentence
-from ...redact import Redactor
+from ...base import compat
+from ...base.aliases import ReadOnlyDict
+from ...base.errors import Refused, Unreachable, end_sentence
+from ...base.redact import Redactor
 
 DEFAULT_PATH = "~/.kube/config"
 MAX_FILE_BYTES = 16 << 20

@@ -13,8 +13,8 @@ import contextlib
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
-from ...aliases import Object
-from ...errors import Forbidden, InvalidObject
+from ...base.aliases import Object
+from ...base.errors import Forbidden, InvalidObject
 from ..client import Kube
 from .model import BACKUP, ROLES, Need, Permission, Target
 

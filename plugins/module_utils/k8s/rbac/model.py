@@ -7,7 +7,7 @@ from __future__ import annotations
 import enum
 import typing as t
 
-from ...aliases import Object
+from ...base.aliases import Object
 
 # The files in docs/permissions. Each file also grants everything that the files before it grant.
 ROLES = OBSERVER, BACKUP, OPERATOR, ADMIN = ("observer", "backup", "operator", "admin")

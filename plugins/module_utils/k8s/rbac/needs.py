@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...aliases import Options
+from ...base.aliases import Options
 from . import table
 from .model import Need
 

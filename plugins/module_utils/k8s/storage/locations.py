@@ -12,8 +12,8 @@ import posixpath
 import re
 import typing as t
 
-from ...aliases import Object
-from ...errors import Refused
+from ...base.aliases import Object
+from ...base.errors import Refused
 
 NodeLabel: t.TypeAlias = "dict[str, str]"  # the one label that selects a node; empty for no particular node
 # Such as kubernetes.io/hostname, topology.topolvm.io/node and openebs.io/nodeid, but no zone or region.

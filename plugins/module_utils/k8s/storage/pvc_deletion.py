@@ -14,9 +14,9 @@ import contextlib
 import time
 import typing as t
 
-from ...aliases import Object
-from ...errors import Forbidden, TimedOut, retry_on_conflict
-from ...wait import describe_wait, poll_until_timeout
+from ...base.aliases import Object
+from ...base.errors import Forbidden, TimedOut, retry_on_conflict
+from ...base.wait import describe_wait, poll_until_timeout
 from ..client import Kube
 from ..lookups import list_object_events
 from .volumes import set_pv_reclaim_policy_to_delete

@@ -13,10 +13,10 @@ import time
 import typing as t
 from dataclasses import dataclass
 
-from ...aliases import Log, Object
-from ...errors import Conflict, PcError, Refused, TimedOut, end_sentence, retry_on_conflict
-from ...redact import MAX_LINE_LENGTH, format_safe_excerpt
-from ...wait import Waiter, describe_wait, wait_scope
+from ...base.aliases import Log, Object
+from ...base.errors import Conflict, PcError, Refused, TimedOut, end_sentence, retry_on_conflict
+from ...base.redact import MAX_LINE_LENGTH, format_safe_excerpt
+from ...base.wait import Waiter, describe_wait, wait_scope
 from ..client import Kube
 from .pvc_deletion import delete_pvc_and_its_volume
 from .volume_specs import ReadySnapshot

@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 import typing as t
 
-from ...aliases import Object
+from ...base.aliases import Object
 from .volume_specs import build_reclaim_policy_patch
 
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...aliases import Object, ReadOnlyDict
+from ...base.aliases import Object, ReadOnlyDict
 
 
 def build_reclaim_policy_patch(policy: str, resource_version: str = "") -> Object:

@@ -11,8 +11,8 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from ...aliases import Object
-from ...errors import Conflict, Forbidden, Refused, raise_first, retry_on_conflict
+from ...base.aliases import Object
+from ...base.errors import Conflict, Forbidden, Refused, raise_first, retry_on_conflict
 from ..client import Kube
 from . import locations
 from .volume_specs import build_pv_reservation_patch, build_reclaim_policy_patch

@@ -10,7 +10,7 @@ import pathlib
 import threading
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import PcError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 
 from tests.integration.support.access.operator_account import write_kubeconfig

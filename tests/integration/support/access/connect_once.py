@@ -14,14 +14,14 @@ import subprocess
 import sys
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import PcError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 
 
 def list_pod_names(action: str, options: dict[str, t.Any]) -> list[str]:
     """Return the names of the pods in the namespace ``n``."""
     if action == "evidence":
-        from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence import oc
+        from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.evidence import oc
 
         with oc.provide_kubeconfig(options, os.environ) as path:
             command = ["kubectl", f"--kubeconfig={path}", "get", "pods", "-n", "n", "-o", "name"]

@@ -17,7 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac
     Target,
     render_rules,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.schedule import admission
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.schedule import admission
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until

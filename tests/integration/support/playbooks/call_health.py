@@ -7,13 +7,15 @@ from __future__ import annotations
 import time
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.connection import AUTH_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.connection import AUTH_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.context import (
     CLUSTER_SPEC,
     ModuleContext,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
-from ansible_collections.robustmq.placement_center.plugins.module_utils.status.health import check_health
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.status.run import (
+    check_health,
+)
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_health
 
 from tests.integration.support.cluster import Object

@@ -20,20 +20,22 @@ import sys
 import typing as t
 from unittest import mock
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.connection import AUTH_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.connection import AUTH_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.context import (
     CLUSTER_SPEC,
     ModuleContext,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.stepwise import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.stepwise import (
     StepwiseOperation,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.replace.model import (
     SaveReplacementRecord,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.run import VolumeReplacement
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.replace.run import (
+    VolumeReplacement,
+)
 
 from tests.integration.support.cluster import COLLECTION, NAME, Cluster, Object, kubectl
 

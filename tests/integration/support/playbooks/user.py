@@ -12,7 +12,7 @@ import subprocess
 import typing as t
 import uuid
 
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.commands import (
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.commands import (
     DEPLOY_VARIABLES_PLACEHOLDER,
 )
 

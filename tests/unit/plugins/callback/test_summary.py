@@ -9,7 +9,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.callback.summary import CallbackModule
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.fleet import NOT_REACHED
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.fleet import NOT_REACHED
 
 from tests.support.messages import mentions
 

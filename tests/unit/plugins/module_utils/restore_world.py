@@ -21,22 +21,22 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     Reason,
     StatefulSetView,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.records.journal import (
-    OriginalPvc,
-    PvcSettings,
-    RestoreJournal,
-    SavedPvc,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes.model import (
+    PersistentVolumeView,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import model
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.model import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.restore import model
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.restore.model import (
     POLICY_OPEN,
     POLICY_RESTRICTED,
     RestoreProgressTracker,
     RestoreState,
     are_pvcs_bound_to_volumes,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import (
-    PersistentVolumeView,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.journal import (
+    OriginalPvc,
+    PvcSettings,
+    RestoreJournal,
+    SavedPvc,
 )
 
 PVC_SETTINGS = PvcSettings(size="1Gi", class_name="ssd", mode="ReadWriteOnce", labels={})

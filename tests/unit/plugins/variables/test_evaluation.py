@@ -6,7 +6,7 @@ import base64
 import json
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import unused_variables
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import unused_variables
 
 from tests.support.messages import mentions
 from tests.unit.plugins.variables.cases import COLLECTION, Case, Inline, Unsafe, build_play, run_cases

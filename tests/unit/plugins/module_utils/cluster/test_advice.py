@@ -16,12 +16,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     evaluate_health,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import StepState
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.steps import StepState
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import PvcBinding
 
 from tests.support.messages import mentions
 
-from ..membership.state_builders import build_silent_member, build_step_state
+from ..operations.scale.state_builders import build_silent_member, build_step_state
 from .test_evaluation import LIMITS, build_running_pod
 
 

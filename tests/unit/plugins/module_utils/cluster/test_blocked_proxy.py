@@ -18,11 +18,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     Pod,
     Reason,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.api_server_peers import (
     API_SERVERS_ANNOTATION,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import pod_routes
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
 
 NODES = {

@@ -25,7 +25,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
     RaftSnapshotBehavior,
 )
 
-from ..replace.test_decide import observe_cluster
+from ..operations.replace.test_decide import observe_cluster
 from .test_evaluation import LIMITS
 
 EMPTY_SNAPSHOTS = RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000)

@@ -19,8 +19,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     Member,
     Observation,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import raft_membership
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import raft_membership
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.raft_membership import (
     JOIN_AWAITING_ADMISSION,
     JOIN_STALLED,
     build_raft_membership,

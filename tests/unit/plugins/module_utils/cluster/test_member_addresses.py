@@ -12,7 +12,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.member_addresses import (
     MemberAddresses,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render import (
     member_services,
     settings,
 )

@@ -14,7 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     build_finalizer_removal_patch,
     build_guard_finalizer_patch,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.model import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.restore.model import (
     DeletePvc,
     RestoreRunOptions,
     RestoreState,

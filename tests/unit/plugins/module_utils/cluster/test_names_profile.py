@@ -7,6 +7,7 @@ from __future__ import annotations
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     AUTO_PROFILE,
     FIRST_ORDINAL_ANNOTATION,
@@ -15,13 +16,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     check_no_controller_owner,
     choose_profile,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import render
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render import render
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.support.messages import mentions
 
-from ..definition.test_render import DEFAULTS, build_cluster_spec
+from ..render.test_render import DEFAULTS, build_cluster_spec
 
 Object = dict[str, t.Any]
 OLD_BINARY, NEW_BINARY = "/robustmq/libs/placement-center", "/robustmq/libs/broker-server"

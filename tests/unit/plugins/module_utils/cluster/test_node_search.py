@@ -8,13 +8,13 @@ import re
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import Object
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.aliases import Object
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import node_search, scheduling
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes import drain, spread
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import (
     PAGE_SIZE,
     ObjectList,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import drain, spread
 
 HOSTNAME, ZONE = scheduling.HOSTNAME_LABEL, scheduling.ZONE_LABEL
 LABELS = {"app": "pc"}

@@ -8,11 +8,13 @@ import copy
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import object_defaults
-from ansible_collections.robustmq.placement_center.plugins.module_utils.connection import AUTH_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import admission_checks
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.connection import AUTH_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.context import ModuleContext
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.new_pods import (
+    admission_checks,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 

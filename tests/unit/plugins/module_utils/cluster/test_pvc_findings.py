@@ -12,6 +12,10 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import (
+    Forbidden,
+    Unreachable,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
     evaluate_health,
@@ -31,7 +35,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     build_shared_pvc_finding,
     mark_usage_unavailable,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Unreachable
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes import findings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes.observe import (
+    StorageObserver,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.pod_routes import PodRoutes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
@@ -40,8 +47,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.records.
     ReplacementRecord,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import findings
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.observe import StorageObserver
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -7,12 +7,12 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
     evaluation,
     names,
     report,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.versions import parse_image_tag
 
 from tests.support.messages import mentions

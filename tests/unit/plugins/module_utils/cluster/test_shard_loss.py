@@ -20,7 +20,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.s
 
 from tests.support.messages import mentions
 
-from ..membership.state_builders import build_healthy_member, build_silent_member, build_step_state
+from ..operations.scale.state_builders import build_healthy_member, build_silent_member, build_step_state
 
 
 def build_topic_shard(topic: str, *in_sync: int, **overrides: t.Any) -> Shard:

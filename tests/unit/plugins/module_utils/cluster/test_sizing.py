@@ -8,17 +8,17 @@ import re
 
 import pytest
 import yaml
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import sizing, views
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes.fit import (
+    check_resource_requests_fit_on_a_node,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.sizing import (
     BROKER,
     GIB,
     MEMBER,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import parse_quantity
-from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.fit import (
-    check_resource_requests_fit_on_a_node,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 V0_4 = PROFILES["v0_4"]

@@ -10,18 +10,21 @@ import json
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import history, names, views
-from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import (
-    hibernate,
-    joins,
-    peers,
-    scale,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.hibernate import (
+    decide as hibernate,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.scale import (
+    decide as scale,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.scale import joins, peers
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.stage import (
+    StagedTemplate,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.stage import StagedTemplate
 
 from ..contract import CONTRACT_SET
-from ..membership.state_builders import build_step_state, describe
+from ..operations.scale.state_builders import build_step_state, describe
 
 TEMPLATE_1_34 = CONTRACT_SET["spec"]["template"]
 

@@ -9,6 +9,7 @@ import typing as t
 from dataclasses import replace
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
     evaluation,
 )
@@ -19,7 +20,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     Reason,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import commit_index
-from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import RaftGroupView
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (

@@ -11,16 +11,16 @@ import typing as t
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import InvalidObject
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wait import Waiter
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import isolation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.verification import (
     VolumeCopyVerifier,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import InvalidObject
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.selectors import matches_selector
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from tests.support.messages import mentions
 

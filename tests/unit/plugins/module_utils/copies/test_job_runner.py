@@ -8,6 +8,8 @@ import typing as t
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput, Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wait import Waiter
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.job_runner import JobRunner
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import DataMoverConfig
@@ -15,9 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.m
     MOVER_SPEC,
     build_data_mover_config,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
-from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 Object = dict[str, t.Any]
 TASK = jobs.build_restic_task("list", "snapshots")

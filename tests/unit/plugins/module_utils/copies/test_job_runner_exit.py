@@ -7,14 +7,14 @@ from __future__ import annotations
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Forbidden, Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wait import Waiter
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.job_runner import (
     JobResult,
     JobRunner,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
-from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from .test_jobs import MOVER
 

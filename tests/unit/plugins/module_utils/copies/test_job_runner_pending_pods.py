@@ -7,17 +7,17 @@ from __future__ import annotations
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wait import Waiter
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import (
     job_runner,
     jobs,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import pending_pods
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.pod_diagnosis import (
     describe_abnormal_termination,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import pending_pods
-from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from tests.support.messages import mentions
 

@@ -9,11 +9,11 @@ import math
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Forbidden, Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.reasons import get_hint
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wait import Waiter
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import job_runner, jobs
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
-from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import get_hint
-from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from .test_jobs import MOVER
 from .test_mover_output import UNTRUSTED

@@ -9,12 +9,12 @@ import typing as t
 from dataclasses import replace
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import (
     DataMoverConfig,
     DataMoverTask,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import (
     build_pod_security_context,
 )

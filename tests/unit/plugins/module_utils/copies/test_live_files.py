@@ -3,8 +3,8 @@
 """A copy of a running database counts only if no flush or compaction ran meanwhile."""
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import live_files
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.volumes import HashedFile
 
 BEFORE = {"db/CURRENT": 16, "db/MANIFEST-000005": 300, "db/000004.log": 900, "db/000008.sst": 50, "db/LOG": 9}

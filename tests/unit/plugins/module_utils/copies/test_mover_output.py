@@ -8,7 +8,7 @@ import json
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils import reasons
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base import reasons
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import mover_output
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_output import (
     ResticProgress,

@@ -10,6 +10,7 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import object_defaults
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import (
     job_runner,
@@ -20,7 +21,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.repository_access import (
     check_repository_type,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 
 PUBLISHED_IMAGES = [
     mover_options.DEFAULT_RESTIC_IMAGE,

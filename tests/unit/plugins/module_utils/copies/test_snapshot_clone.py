@@ -9,16 +9,16 @@ from contextlib import nullcontext
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wait import Waiter
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import snapshot_clone
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.snapshot_clone import (
     ClonedVolume,
     VolumeCopier,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
     ReplacementRecord,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 CLONE = ClonedVolume("volume", {})
 

@@ -8,6 +8,7 @@ import typing as t
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wait import Waiter
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.scheduling import (
     OUT_OF_SERVICE_TAINT,
@@ -20,17 +21,18 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.clie
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs, table
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Target
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.replace.model import (
+    ReplaceState,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
     PHASE_HELD,
     ReplacementRecord,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import ReplaceState
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
-from ..replace.test_seed import build_world
-from ..replace.test_simulation import LIMITS
+from ..operations.replace.test_seed import build_world
+from ..operations.replace.test_simulation import LIMITS
 
 Object = dict[str, t.Any]
 Permission = tuple[str, str]  # verb, resource

@@ -8,16 +8,13 @@ import typing as t
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import (
-    broker_access,
-    network,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import client_access
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import api_server_peers as peers
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import lookups
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import client_access
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render import broker_access, network
 
-from ..definition.test_render import build_cluster_spec
+from ..render.test_render import build_cluster_spec
 
 Object = dict[str, t.Any]
 ENDPOINT = "192.0.2.1/32"

@@ -17,16 +17,15 @@ import typing as t
 
 import pytest
 import yaml
-from ansible_collections.robustmq.placement_center.plugins.module_utils import kubectl_commands
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, PcError
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import client
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput, PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import client, kubectl_commands
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login import auth, kubeconfig
 
 from tests.support.messages import are_distinct, mentions
 
 from ..certificates import CertificateAndKey, create_certificate, get_time_in_days
-from .test_transport import read, respond_with_error, serve_responses
+from .http.test_transport import read, respond_with_error, serve_responses
 
 Map = dict[str, t.Any]
 SECRET = "s3cret-trout"

@@ -12,7 +12,7 @@ from http.server import BaseHTTPRequestHandler
 
 import pytest
 import yaml
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Unreachable
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Unreachable
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import client
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import rest
 from hypothesis import example, given
@@ -20,7 +20,7 @@ from hypothesis import strategies as st
 
 from tests.support.recording_servers import Authority, RecordingApiServer
 
-from .test_transport import (
+from .http.test_transport import (
     Answer,
     proxy_get,
     read,

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Forbidden, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.lookups import (
     drop_node_size_error_if_autoscaled,
 )

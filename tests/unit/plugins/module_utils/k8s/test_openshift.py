@@ -9,7 +9,7 @@ import typing as t
 from dataclasses import dataclass
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import InvalidObject
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import InvalidObject
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import openshift, security
 
 Object = dict[str, t.Any]

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.option_validation import (
     stringify_values,
 )

@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import check, needs, table
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import (
     ADMIN,
@@ -14,7 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac
     Permission,
     Target,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import protection
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.protect import protection
 
 TARGET = Target("mq", "pc", "scratch")
 EVERYTHING = {"verbs": ["*"], "apiGroups": ["*"], "resources": ["*"]}

@@ -8,9 +8,9 @@ import typing as t
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wait import Waiter
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.storage import snapshots
-from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 ERROR = "the object has been modified"
 

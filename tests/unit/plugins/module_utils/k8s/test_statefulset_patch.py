@@ -8,7 +8,7 @@ import copy
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.statefulset_patch import (
     patch_without_restart,
 )

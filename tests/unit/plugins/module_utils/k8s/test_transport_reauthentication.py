@@ -13,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import (
     PcError,
     Unauthorized,
     Unreachable,
@@ -25,7 +25,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.logi
 from tests.support.messages import mentions
 
 from ..certificates import get_time_in_days
-from .test_transport import OK, proxy_get, read, respond_with_error, serve_responses, write
+from .http.test_transport import OK, proxy_get, read, respond_with_error, serve_responses, write
 
 UNAUTHORIZED = respond_with_error(401, "Unauthorized")
 PLUGIN_SCRIPT = """\

@@ -12,11 +12,11 @@ import typing as t
 from http.server import BaseHTTPRequestHandler
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import PcError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import transport
 
-from .test_transport import (
+from .http.test_transport import (
     DEADLINE,
     OK,
     Answer,

@@ -5,9 +5,11 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import JournalSigner
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.restore.journal import (
+    JournalSigner,
+)
 
 from ..contract import CONTRACT_SET
 

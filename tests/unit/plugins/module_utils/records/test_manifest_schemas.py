@@ -5,8 +5,13 @@
 import types
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, retention_run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backups import catalog
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.backup import retention_run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.restore import (
+    backup_source,
+    plan,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest_schemas import (
     SCHEMA,
     to_stored_fields,
@@ -14,7 +19,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.records.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.signed_manifest import (
     sign_manifest,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import backup_source, plan
 
 from tests.compatibility.recordings import load_manifest
 from tests.support.manifests import build_fields, build_manifest, store_fields

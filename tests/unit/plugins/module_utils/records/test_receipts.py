@@ -4,7 +4,9 @@
 
 import json
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.files import read_receipt_file
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.report.files import (
+    read_receipt_file,
+)
 
 
 def test_receipt_of_a_replacement_with_a_write_pause_loads(tmp_path):

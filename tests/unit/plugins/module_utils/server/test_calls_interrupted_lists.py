@@ -6,7 +6,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import calls, protocol
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from ..k8s.test_transport import REFUSED, disconnect, hang, serve_responses
+from ..k8s.http.test_transport import REFUSED, disconnect, hang, serve_responses
 
 RECORD = protocol.encode_frame(protocol.encode_message_field(1, b"record"))
 

@@ -7,9 +7,13 @@ from __future__ import annotations
 from unittest import mock
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import (
+    Refused,
+    Unreachable,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wait import Waiter
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.messages import offsets
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import BROKER_ID
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused, Unreachable
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import (
     protocol,
     records,
@@ -20,7 +24,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.m
     Subscription,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 SHARD = shards.Shard("shard", "sensors", 0, BROKER_ID, (BROKER_ID,), (BROKER_ID,))
 OFFSET_50 = protocol.encode_message_field(

@@ -5,15 +5,15 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.messages.retention import (
     decide_retention,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server import pod_scripts, retention
-from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling.options import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.option_spelling import (
     normalize_option,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import pod_scripts, retention
 
 DAY, WEEK = 86400, 604800
 

@@ -8,17 +8,17 @@ import itertools
 from unittest import mock
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wait import Clock, Waiter
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.members import Members
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.messages import offsets
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.runtime import lifecycle
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker
-from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render.settings import (
     DEFAULT_IMAGE,
     ClusterSpec,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Clock, Waiter
 
 FAILURE = Refused("unknown_fact", "The call failed.")
 STATEFULSET = {

@@ -18,14 +18,16 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     PvcMount,
     VolumeUsage,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.monitoring.dashboard import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes import broker_pvc
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.monitoring.dashboard import (
     build_dashboard,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.monitoring.target import Target
-from ansible_collections.robustmq.placement_center.plugins.module_utils.recover.broker_rules import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.monitoring.target import (
+    Target,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.recover.broker_rules import (
     choose_rebind,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import broker_pvc
 
 PVC = Pvc(
     "data-broker-101", 101, "uid", "Bound", "2Gi", "2Gi", "pv", mounts=(PvcMount("broker-101", "node", 101),)

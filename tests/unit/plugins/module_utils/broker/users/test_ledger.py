@@ -5,7 +5,10 @@
 import zlib
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.users import ledger, user_plan
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.users import ledger
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.mqtt_users import (
+    plan as user_plan,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.mqtt import (
     Ledger,
     decode_ledger,

@@ -1,0 +1,224 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The backup method that stores a volume in a restic repository.
+
+The data and the manifest are separate restic snapshots, identified by their tags.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..base.aliases import Object, Options
+from ..base.errors import BadInput, Refused
+from ..copies import jobs, mover_output, verification
+from ..copies.job_runner import JobRunner
+from ..copies.repository_access import check_repository_access
+from ..k8s.client import Kube
+from ..records.manifest import Manifest
+from ..records.names import BackupRef
+from ..records.signed_manifest import SignedManifest
+from ..records.volumes import HashedFile, Location
+from . import manifests, restic_manifests, restic_retention
+from .manifests import CopySource, StoredBackup
+from .restic_manifests import generate_read_only_job_prefix
+from .restic_tags import DATA_TAG, ID_TAG_PREFIX, MANIFEST_TAG, build_series_tag, build_tags
+
+STORES_SEPARATE_COPY, NEEDS_SECRET = True, True
+LOCATION_FIELDS: tuple[str, ...] = ("repository", "snapshot")
+# Timeout for the repository check before copying. restic itself would retry for 15 minutes.
+REPOSITORY_TIMEOUT_SECONDS = 60.0
+LOCKED_EXIT_CODE = 11
+LIVE_LOCK_WAIT = ("--retry-lock", "45s")  # less than that timeout
+
+
+def validate_params(params: Options) -> None:
+    """Check that a repository is configured.
+
+    :raises BadInput: the ``repository`` option is empty.
+    """
+    if not params["repository"]:
+        raise BadInput(
+            "repository",
+            params["repository"] or "",
+            "the restic method requires a repository.",
+            "Set ``pc_backup_repository``, for example to ``s3:https://host/bucket`` or"
+            " ``pvc:CLAIM/folder``.",
+            "repository_missing",
+        )
+
+
+def check_storage_access(runner: JobRunner) -> None:
+    """Check the repository's type and the Jobs' ServiceAccount.
+
+    :raises Refused: restic's Jobs cannot work with these settings.
+    """
+    check_repository_access(runner.kube, runner.mover)
+
+
+def prepare_storage(runner: JobRunner, ref: BackupRef) -> bool:
+    """Check that the repository opens, and remove stale locks. Return whether it had to be initialized.
+
+    :raises Refused: the repository cannot be opened or initialized.
+    """
+    code, message = _probe_repository(runner, ref.object_name("repo"))
+    # A killed prune never releases its lock. ``restic unlock`` removes locks not renewed for 30 minutes.
+    if code == "repository_locked":
+        runner.run_or_raise(jobs.build_restic_task(ref.object_name("unlock"), "unlock"))
+        code, message = _probe_repository(runner, ref.object_name("repo2"), *LIVE_LOCK_WAIT)
+    if code == "repository_missing":
+        runner.run_or_raise(jobs.build_restic_task(ref.object_name("init"), "init"))
+        runner.log("initialized a new restic repository, because none existed at the configured location")
+    elif code:
+        raise runner.build_job_failure_error(code, f"Cannot open the restic repository: {message}")
+    return code == "repository_missing"
+
+
+def _probe_repository(runner: JobRunner, job_name: str, *options: str) -> mover_output.MoverFailure:
+    """Try to open the restic repository, and return a reason code and a message for the error.
+
+    Both values are empty if the repository opens.
+    """
+    # Kubernetes would retry a locked repository for ten minutes, although only ``unlock`` ends a stale lock.
+    task = jobs.build_restic_task(job_name, "cat", "config", *options)
+    try:
+        result = runner.run(
+            task._replace(fatal_exit_codes=(*task.fatal_exit_codes, LOCKED_EXIT_CODE)),
+            timeout_seconds=REPOSITORY_TIMEOUT_SECONDS,
+        )
+    except Refused as exc:
+        return mover_output.MoverFailure(exc.reason, str(exc))
+    if result.exit_code == 0:
+        return mover_output.MoverFailure("", "")
+    return mover_output.classify_failure("restic", result.exit_code, result.log)
+
+
+def store_copy(
+    runner: JobRunner, ref: BackupRef, source: CopySource
+) -> tuple[Location, tuple[HashedFile, ...]]:
+    """Back up the PVC with restic. Return the repository with the restic snapshot's ID, and the PVC's files.
+
+    :raises Refused: restic failed, or did not store every file.
+    """
+    task = jobs.build_backup_task(
+        ref.object_name("store"), source.pvc, source.member_pvc, build_tags(ref, DATA_TAG), source.node
+    )
+    files, result = verification.list_files_and_run(
+        runner, task._replace(affinity=source.affinity), format_progress
+    )
+    summaries = mover_output.list_messages_of_type(result.log, "summary")
+    summary = summaries[-1] if summaries else {}
+
+    stored_count = summary.get("total_files_processed")
+    expected_count = len(files)
+    if stored_count != expected_count and not source.node:
+        text = (
+            f"The backup of PVC {source.member_pvc} is incomplete: restic stored {stored_count} of"
+            f" {expected_count} files."
+        )
+        raise Refused("backup_incomplete", text)
+
+    snapshot_id = mover_output.validate_snapshot_id(summary.get("snapshot_id"))
+    added_bytes = mover_output.read_non_negative_int_field(summary, "data_added") or 0
+    added_mib = _bytes_to_mib(added_bytes)
+    runner.log(
+        f"stored restic snapshot {snapshot_id[:8]} ({added_mib:.1f} MiB of new data)"
+        f" in {result.duration_seconds:.0f} s"
+    )
+    return Location(repository=runner.mover.repository, snapshot=snapshot_id), files
+
+
+def store_manifest(runner: JobRunner, ref: BackupRef, manifest: Manifest, signed: SignedManifest) -> None:
+    """Store the manifest as a separate restic snapshot. The manifest's ConfigMap must already exist."""
+    host = manifest.source.claim
+    tags = ",".join([*build_tags(ref, MANIFEST_TAG), build_series_tag(manifest, signed.signature)])
+    args = ("backup", "--host", host, "--tag", tags, "--force", jobs.CONFIGMAP_MOUNT)
+    name = ref.object_name(manifests.UNFINISHED_MANIFEST_SUFFIX)
+    runner.run_or_raise(jobs.build_restic_task(name, *args, configmap=name))
+
+
+def list_stored_backups(kube: Kube, ref: BackupRef, runner: JobRunner | None) -> list[StoredBackup]:
+    """Return the backups in the restic repository.
+
+    :raises PcError: the repository could not be read.
+    """
+    if runner is None:
+        return []
+    check_storage_access(runner)
+    return restic_manifests.read_backups(runner, ref)
+
+
+def is_part_of_copy(location: Location, obj: Object) -> bool:
+    """Return False, because a restic copy needs no Kubernetes object."""
+    return False
+
+
+def find_copies(
+    kube: Kube, ref: BackupRef, locations: t.Mapping[str, Location], runner: JobRunner | None
+) -> dict[str, bool]:
+    """Return whether each copy that was stored in the runner's repository is still there."""
+    snapshot_ids = {
+        key: location.snapshot
+        for key, location in locations.items()
+        if runner and location.repository == runner.mover.repository
+    }
+    if runner is None or not snapshot_ids:
+        return {}
+    snapshots = restic_retention.list_snapshots(runner, ref, f"{generate_read_only_job_prefix(ref)}-find")
+    listed_ids = {snapshot["id"] for snapshot in snapshots}
+    return {key: snapshot_id in listed_ids for key, snapshot_id in snapshot_ids.items()}
+
+
+def explain_unreadable_copies(
+    runner: JobRunner, ref: BackupRef, locations: t.Sequence[Location], is_clone: bool
+) -> list[str]:
+    """Return a message for each copy, which is empty if the repository contains that copy.
+
+    :raises PcError: the repository could not be read.
+    """
+    args = ("snapshots", "--no-lock", "--tag", f"{ID_TAG_PREFIX}{ref.id}")
+    listing = runner.run_or_raise(jobs.build_restic_task(f"{generate_read_only_job_prefix(ref)}-look", *args))
+    listed_ids = {snapshot["id"] for snapshot in mover_output.parse_snapshot_list(listing.log)}
+    return [
+        "" if snapshot_id in listed_ids else f"The restic repository does not contain snapshot {snapshot_id}."
+        for snapshot_id in (location.snapshot for location in locations)
+    ]
+
+
+def prepare_pvc_data_source(runner: JobRunner, ref: BackupRef, location: Location) -> str:
+    """Return an empty string, because restic restores into empty PVCs."""
+    return ""
+
+
+def restore_into_pvc(
+    runner: JobRunner, ref: BackupRef, location: Location, job_suffix: str, pvc: str, affinity: Object | None
+) -> tuple[HashedFile, ...]:
+    """Restore the restic snapshot into the PVC, and return the restored files with their hashes.
+
+    :raises Refused: restic failed.
+    """
+    task = jobs.build_restore_task(
+        ref.object_name(job_suffix), mover_output.validate_snapshot_id(location.snapshot), pvc
+    )
+    return verification.fill_and_hash_files(runner, task._replace(affinity=affinity), format_progress)
+
+
+delete_backups = restic_retention.delete_backups
+
+
+def format_progress(job_log: str) -> str:
+    """Return a progress line from restic's log, or an empty string if the log shows no progress yet."""
+    progress = mover_output.parse_progress(job_log)
+    if progress is None:
+        return ""
+
+    done_mib = _bytes_to_mib(progress.bytes_done)
+    total_mib = _bytes_to_mib(progress.bytes_total)
+    time_left = "" if progress.seconds_left is None else f", {progress.seconds_left} s left"
+    return (
+        f"restic has processed {done_mib:.0f} of {total_mib:.0f} MiB, {progress.files_done} files{time_left}"
+    )
+
+
+def _bytes_to_mib(size_bytes: int) -> float:
+    return size_bytes / 2**20

@@ -1,0 +1,170 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs the trials that an image needs, unless their results are recorded."""
+
+from __future__ import annotations
+
+import contextlib
+import typing as t
+from dataclasses import dataclass, field
+
+from ...base.aliases import Object
+from ...base.errors import InvalidObject, Refused, end_sentence
+from ...base.wait import Waiter
+from ...cluster.image_facts import UPGRADE, ImageFacts
+from ...engine import helper_pods
+from ...engine.context import ModuleContext
+from ...engine.new_pods.image_check import LACKS_PROGRAMS, ImageTest, inspect_image
+from ...records.annotations import TrialRecord, compute_checksum
+from ...server.pod_script_texts import TEXT_BY_FILE
+from ...server.pod_scripts import LOG_HOLD, LOST_WRITES
+from . import data_checks, rules, samples, script_checks
+from .servers import CheckFailed, Servers, TrialBlocked
+
+IMAGE_TIMEOUT_SECONDS = 300
+
+
+@dataclass
+class ImageTrial:
+    """The trial of one image. ``facts`` gets its results."""
+
+    ctx: ModuleContext
+    facts: ImageFacts
+    statefulset: Object  # the members', with the settings for the trial's pods
+    image: str
+    running_images: t.Mapping[str, str] = field(default_factory=dict)  # from ``list_running_images``
+
+    def carry_out(self, is_required: bool) -> list[str]:
+        """Test the image, and return the lines for the plan. Check mode assumes that the image passes.
+
+        :param is_required: raise Refused if anything keeps the trial from finishing.
+        """
+        ctx, image = self.ctx, self.image
+        if not self.facts.list_trials(image, self.running_images):
+            return []
+        self._warn_about_damaged_records()
+        if ctx.check_mode:
+            known, self.facts = self.facts, self._assume_passed()
+            return [] if known == self.facts else [f"test image {image} in a trial, on temporary pods"]
+        try:
+            self._run_missing_trials()
+            return []
+        except CheckFailed as error:
+            cause = f"In a new test cluster, {error}"
+            code, hint = (
+                "pod_crashing",
+                "Use a RobustMQ 0.4 image that starts with the default configuration.",
+            )
+        except (TrialBlocked, InvalidObject) as error:
+            cause = str(error)
+            code, hint = "version_unknown", "Remove that obstacle, and run the playbook again."
+        if is_required:
+            text = end_sentence(f"Cannot finish the trial of image {image}. {cause}")
+            raise Refused(code, text, f"{hint} To use the image untested, {rules.ALLOW_UNKNOWN}.")
+        return self._warn_unless_recorded(cause)
+
+    @property
+    def _timeout_seconds(self) -> int:
+        return int(self.ctx.params.get("image_timeout") or IMAGE_TIMEOUT_SECONDS)
+
+    def _assume_passed(self) -> ImageFacts:
+        return self.facts.assume_passed(self.image, self.running_images.keys() - {self.image})
+
+    def _warn_unless_recorded(self, cause: str) -> list[str]:
+        if self._assume_passed() != self.facts:
+            warning = rules.format_untried_warning(self.facts, self.image, self.running_images, cause)
+            self.ctx.warnings.append(warning)
+        return []
+
+    def _warn_about_damaged_records(self) -> None:
+        patch = self.facts.build_annotation_patch(self.statefulset)
+        if keys := sorted(key for key, text in patch.items() if text is None):
+            self.ctx.log(  # a run that fails returns no warnings
+                f"warning: note_damaged: These annotations of StatefulSet {self.ctx.name} are ignored,"
+                f" because they are not intact records of a trial: {', '.join(keys)}."
+            )
+
+    def _run_missing_trials(self) -> None:
+        new = inspect_image(self.ctx, self.facts.profile, self.statefulset, self.image, self._timeout_seconds)
+        if new.is_missing and self.image not in self.running_images:
+            code = "image_unavailable" if self.running_images else "pod_image"
+            raise Refused(code, end_sentence(f"Cannot pull image {self.image}: {new.obstacle}"))
+        if not new.reference:
+            raise TrialBlocked(new.obstacle or "The container runtime reports no digest")
+        for old_image in self.facts.list_trials(self.image, self.running_images):
+            old = self.running_images.get(old_image, "")
+            source = _get_digest(old) if old_image else compute_checksum(repr(TEXT_BY_FILE))
+            inputs = f"{source} {_get_digest(new.reference)}"
+            failures = next((each.failures for each in self.facts.records if each.inputs == inputs), None)
+            if failures is None:
+                failures = self._test_data(old, new.reference) if old_image else self._test_scripts(new)
+            self.facts = self.facts.add(TrialRecord(old_image, self.image, inputs, failures))
+            if UPGRADE in failures:
+                return
+
+    def _test_data(self, old: str, new: str) -> dict[str, str]:
+        if _get_digest(old) == _get_digest(new):
+            return {}
+
+        def test() -> dict[str, str]:
+            with self._create_servers("upgrading and rolling back a test cluster") as servers:
+                return data_checks.find_failures(servers, old, new)
+
+        failures = rules.confirm_failures(test, self._log_repeat)
+        self._log_if_passed(failures, "the upgrade and the rollback kept the test data")
+        if UPGRADE in failures:  # an image that fails without data says nothing about the data
+            with self._create_servers("starting a server on an empty folder") as servers:
+                servers.add(1, new)
+                samples.store_user(servers)
+        return failures
+
+    def _test_scripts(self, new: ImageTest) -> dict[str, str]:
+        # Kubernetes ignores a tag in front of a digest, but restarts a container whose image name changes.
+        other_name = self.image if self.image != new.reference else self.image.replace("@", ":trial@")
+
+        def test_without(failures: dict[str, str]) -> dict[str, str]:
+            scripts = rules.PROTECTIONS.keys() - failures.keys()
+            with self._create_servers("checking the pod scripts in a test cluster") as servers:
+                failures = failures | script_checks.find_failures(servers, new.reference, other_name, scripts)
+            self._log_if_passed(failures, "all pod scripts work")
+            return failures
+
+        if not new.has_bash:
+            return test_without(
+                dict.fromkeys(rules.PROTECTIONS, f"it turned out that the image {LACKS_PROGRAMS}")
+            )
+
+        def test() -> dict[str, str]:
+            failures: dict[str, str] = {}
+            while True:
+                try:
+                    return test_without(failures)
+                except CheckFailed as error:  # only these two scripts can block a server
+                    script = LOST_WRITES if isinstance(error, script_checks.BrokerBlocked) else LOG_HOLD
+                    if script in failures:
+                        raise
+                    failures[script] = f"with {rules.PROTECTIONS[script].name}, {error}"
+
+        return rules.confirm_failures(test, self._log_repeat)
+
+    def _log_repeat(self, failure: str) -> None:
+        self.ctx.log(f"trial of image {self.image}: repeating the test on new pods, because {failure}")
+
+    def _log_if_passed(self, failures: t.Mapping[str, str], result: str) -> None:
+        if not failures:
+            self.ctx.log(f"trial of image {self.image}: passed, {result}")
+
+    @contextlib.contextmanager
+    def _create_servers(self, purpose: str) -> t.Iterator[Servers]:
+        """Yield a test cluster without servers, and delete its pods afterwards."""
+        ctx = self.ctx
+        self.ctx.log(f"trial of image {self.image}: {purpose}")
+        waiter = Waiter(self._timeout_seconds, self.ctx.raise_if_run_must_stop)
+        try:
+            yield Servers(ctx.kube, self.facts.profile, self.statefulset, waiter)
+        finally:
+            helper_pods.delete_trial_pods(ctx.kube, ctx.namespace, ctx.name)
+
+
+def _get_digest(reference: str) -> str:
+    return reference.rpartition("@")[2]

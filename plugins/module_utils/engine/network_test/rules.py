@@ -1,0 +1,128 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decides which NetworkPolicies open a server's unauthenticated ports, and whether a test is due. Pure."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import typing as t
+from dataclasses import dataclass
+
+from ...base.aliases import Object
+from ...cluster import names
+from ...cluster.model import Reason
+from ...k8s.objects import get_annotations
+from ...k8s.selectors import matches_selector
+from ...render import network
+from ...server.profiles import Profile
+
+# Instead of a digest in the StatefulSet's annotation: the user has turned the NetworkPolicy off.
+OPEN_NETWORK = "off"
+CLIENT_ROLE, TARGET_ROLE = "network-client", "network-target"
+
+
+def get_record(statefulset: Object | None) -> str | None:
+    """Return the digest of the rules that have passed the test, or ``OPEN_NETWORK``, or else None."""
+    return get_annotations(statefulset).get(names.NETWORK_TEST_ANNOTATION)
+
+
+@dataclass(frozen=True)
+class GuardedPorts:
+    """The ports of a StatefulSet's pods that have no authentication, and the policies that decide on them."""
+
+    statefulset: Object
+    ports: tuple[int, ...]  # the server always listens on the first one
+    policies: t.Sequence[Object]  # of the namespace
+
+    @property
+    def name(self) -> str:
+        """The name of the StatefulSet, and of the NetworkPolicy that the collection creates for it."""
+        return str(self.statefulset["metadata"]["name"])
+
+    @property
+    def own_policy(self) -> Object | None:
+        """The collection's NetworkPolicy; None if it is missing."""
+        return next((each for each in self.policies if each["metadata"]["name"] == self.name), None)
+
+    @property
+    def digest(self) -> str:
+        """A value that changes with the own NetworkPolicy's UID, and with every rule for these ports."""
+        rules = {each["metadata"]["uid"]: self._list_sources(each) for each in self.policies}
+        own_uid = self.own_policy and self.own_policy["metadata"]["uid"]
+        text = json.dumps([own_uid, {uid: found for uid, found in rules.items() if found}], sort_keys=True)
+        return hashlib.sha256(text.encode()).hexdigest()[:16]
+
+    @property
+    def is_test_due(self) -> bool:
+        """Whether today's rules have not passed a test, and the user has not accepted an open network."""
+        return get_record(self.statefulset) not in (OPEN_NETWORK, self.digest)
+
+    def list_admitting_policies(self, pod: Object) -> list[str]:
+        """Return the names of the policies that admit this pod of the namespace by its labels."""
+        return [
+            policy["metadata"]["name"]
+            for policy in self.policies
+            if any(_is_selected(peer, pod) for peers in self._list_sources(policy) for peer in peers)
+        ]
+
+    def _list_sources(self, policy: Object) -> list[list[Object]]:
+        """Return the peers of each rule that opens one of the ports. An empty peer stands for any source."""
+        spec, template = policy["spec"], self.statefulset["spec"]["template"]
+        is_test = (policy["metadata"].get("labels") or {}).get(names.ROLE_LABEL) == CLIENT_ROLE
+        if is_test or not matches_selector(spec.get("podSelector") or {}, template["metadata"]["labels"]):
+            return []
+        numbers = {
+            port.get("name"): port["containerPort"]
+            for container in template["spec"]["containers"]
+            for port in container.get("ports") or ()
+        }
+        return [
+            rule.get("from") or [{}]
+            for rule in (spec.get("ingress") or () if "Ingress" in spec["policyTypes"] else ())
+            if any(self._is_guarded(entry, numbers) for entry in rule.get("ports") or [{}])
+        ]
+
+    def _is_guarded(self, entry: Object, number_by_name: t.Mapping[str, int]) -> bool:
+        if entry.get("protocol", "TCP") != "TCP":
+            return False
+        if "port" not in entry:
+            return True
+        first = int(number_by_name.get(entry["port"], 0) if isinstance(entry["port"], str) else entry["port"])
+        return any(first <= port <= int(entry.get("endPort", first)) for port in self.ports)
+
+
+def _is_selected(peer: Object, pod: Object) -> bool:
+    namespace_labels = {"kubernetes.io/metadata.name": pod["metadata"]["namespace"]}
+    return (
+        "ipBlock" not in peer
+        and matches_selector(peer.get("namespaceSelector") or {}, namespace_labels)
+        and matches_selector(peer.get("podSelector") or {}, pod["metadata"]["labels"])
+    )
+
+
+def find_member_ports(profile: Profile, members: Object, policies: t.Sequence[Object]) -> GuardedPorts:
+    """Return the members' gRPC port and the ports of their storage engine."""
+    own_policy = GuardedPorts(members, (), policies).own_policy
+    engine_ports = network.list_open_engine_ports(own_policy, profile)
+    return GuardedPorts(members, (profile.grpc_port, *engine_ports), policies)
+
+
+def choose_member_ports_to_test(profile: Profile, guarded: GuardedPorts, client: Object) -> tuple[int, ...]:
+    """Return the ports on which the test pod must be blocked; none if the user has admitted it to all.
+
+    If ``pc_clients`` includes the test pod, for example as a pod of the namespace, the HTTP port shows
+    whether the policy is enforced.
+    """
+    candidates = [guarded.ports, *([(profile.http_port,)] if profile.http_port else [])]
+    for ports in candidates:
+        admitting = GuardedPorts(guarded.statefulset, ports, guarded.policies).list_admitting_policies(client)
+        if guarded.name not in admitting:
+            return ports
+    return ()
+
+
+def warn_if_test_is_due(guarded: GuardedPorts) -> list[Reason]:
+    """Return a warning unless the rules for the ports have passed a test."""
+    text = f"It is not known whether NetworkPolicy {guarded.name} keeps other pods away from its servers."
+    return [Reason("policy_untested", text)] if guarded.is_test_due else []

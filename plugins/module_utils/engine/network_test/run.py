@@ -1,0 +1,281 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tests with a pod that the NetworkPolicies keep other pods away from ports without authentication.
+
+The pod must connect while a temporary policy admits it, and must be blocked once that policy is deleted. Only
+the admission changes in between, so neither a closed port nor a pod without a network can pass the test.
+
+A pass is recorded on the StatefulSet, so the test runs again only after a rule for these ports has changed.
+Like any other check, a test does not count as a change.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import secrets
+import typing as t
+from dataclasses import dataclass, replace
+
+from ...base.aliases import Object
+from ...base.errors import InvalidObject, PcError, Refused, end_sentence
+from ...base.reasons import get_rule
+from ...base.timing import STEP_TIMEOUT_SECONDS, STUCK_TIMEOUT_SECONDS
+from ...base.wait import StuckDetector, Waiter, describe_wait
+from ...cluster import names, views
+from ...cluster.server_exit import explain_exit
+from ...k8s.client import require_statefulset
+from ...k8s.objects import get_container_status, get_exit_code
+from ...k8s.statefulset_patch import set_annotations
+from ...render import pod_specs
+from ...server.profiles import Profile
+from .. import helper_pods
+from ..context import ModuleContext
+from ..pending_pods import has_ended
+from . import objects, platforms, rules
+from .rules import GuardedPorts
+
+POLL_SECONDS = 0.2
+CONNECT_SECONDS = 90  # for a server to open its port, and for the network plugin to admit the client
+BLOCK_SECONDS = 30  # for the network plugin to apply a change
+ACCEPT_HINT = (
+    "To accept that every pod can reach these ports, set ``pc_network_policy`` to false and run the"
+    " ``robustmq.placement_center.deploy`` playbook."
+)
+
+
+def read_member_ports(ctx: ModuleContext, profile: Profile, members: Object) -> GuardedPorts:
+    """Read the NetworkPolicies, and return the members' ports. ``members`` is their StatefulSet."""
+    return rules.find_member_ports(
+        profile, members, ctx.kube.list_objects("NetworkPolicy", ctx.namespace).items
+    )
+
+
+def check_before_first_start(ctx: ModuleContext, profile: Profile, members: Object) -> str:
+    """Test the members' ports on an empty server, and return the value for ``record``.
+
+    :param members: the StatefulSet that is to be written.
+    :raises Refused: the ports are open, or the test could not run.
+    """
+    guarded = read_member_ports(ctx, profile, members)
+    _Test(ctx, profile, members, guarded).run(use_stand_in=True)
+    return guarded.digest
+
+
+def check_members(ctx: ModuleContext, profile: Profile, members: Object) -> list[str]:
+    """Test the running members' ports if that is due, and return the lines for the plan.
+
+    :raises Refused: the ports are open, or the test could not run.
+    """
+    return _check_running_pods(ctx, profile, members, read_member_ports(ctx, profile, members))
+
+
+def check_broker(
+    ctx: ModuleContext, profile: Profile, members: Object, name: str, ports: tuple[int, ...]
+) -> list[str]:
+    """Do the same as ``check_members`` for the broker with this name."""
+    if rules.get_record(members) == rules.OPEN_NETWORK:
+        return []
+    broker = ctx.kube.get("StatefulSet", name, ctx.namespace)
+    if broker is None:  # only in check mode
+        return [describe_test(name)]
+    policies = ctx.kube.list_objects("NetworkPolicy", ctx.namespace).items
+    return _check_running_pods(ctx, profile, members, GuardedPorts(broker, ports, policies))
+
+
+def describe_test(name: str) -> str:
+    """Return the plan's line for the test of a NetworkPolicy."""
+    return f"test that NetworkPolicy {name} blocks other pods"
+
+
+def record(ctx: ModuleContext, name: str, value: str | None) -> bool:
+    """Set or remove the result of the test on a StatefulSet. Return whether that is a change."""
+    annotations = {names.NETWORK_TEST_ANNOTATION: value}
+    return set_annotations(ctx.kube, ctx.namespace, name, annotations, ctx.check_mode)
+
+
+def delete_leftovers(ctx: ModuleContext) -> None:
+    """Delete the pods and NetworkPolicies of a killed test."""
+    selector = pod_specs.build_helper_selector(ctx.name, rules.CLIENT_ROLE, rules.TARGET_ROLE)
+    for kind in ("NetworkPolicy", "Pod"):
+        for obj in ctx.kube.list_objects(kind, ctx.namespace, selector).items:
+            ctx.kube.delete({**obj, "kind": kind}, force=True)
+
+
+@contextlib.contextmanager
+def only_warn(ctx: ModuleContext, is_repair: bool) -> t.Iterator[None]:
+    """Turn a failed test in the block into a warning if the run is a repair."""
+    try:
+        yield
+    except Refused as error:
+        if not is_repair:
+            raise
+        ctx.warnings.append(f"{error.reason}: {error.full_message}")
+
+
+def _check_running_pods(
+    ctx: ModuleContext, profile: Profile, members: Object, guarded: GuardedPorts
+) -> list[str]:
+    if not guarded.is_test_due:
+        return []
+    if not ctx.check_mode:
+        _Test(ctx, profile, members, guarded).run(use_stand_in=False)
+        record(ctx, guarded.name, guarded.digest)
+    return [describe_test(guarded.name)]
+
+
+@dataclass(frozen=True)
+class _Test:
+    ctx: ModuleContext
+    profile: Profile
+    members: Object  # their StatefulSet, from which the test's pods get their image and settings
+    guarded: GuardedPorts
+
+    def run(self, use_stand_in: bool) -> None:
+        ctx, guarded = self.ctx, self.guarded
+        if guarded.own_policy is None:
+            hint = f"Run the ``deploy`` playbook, which creates it. {ACCEPT_HINT}"
+            raise Refused("policies_unenforced", f"NetworkPolicy {guarded.name} does not exist.", hint)
+        run_id, ports = secrets.token_hex(8), guarded.ports
+        example = ctx.kube.inject_defaults(
+            objects.build_client(guarded.own_policy, self.members, self.profile, run_id, (), ())
+        )
+        if guarded.statefulset is self.members:
+            ports = rules.choose_member_ports_to_test(self.profile, guarded, example)
+        if not ports:
+            return
+
+        ctx.progress.log(f"testing that NetworkPolicy {guarded.name} blocks other pods")
+        delete_leftovers(ctx)
+        with contextlib.ExitStack() as cleanup:
+            servers = (
+                [self._start_stand_in(cleanup, guarded.own_policy)] if use_stand_in else self._read_servers()
+            )
+            hosts = [pod["status"]["podIP"] for pod in servers]
+            client = objects.build_client(
+                guarded.own_policy, self.members, self.profile, run_id, hosts, ports
+            )
+            if not self._is_blocked_without_admission(cleanup, self._create(cleanup, client), servers):
+                raise self._build_open_error(replace(guarded, ports=ports), example, servers[0])
+
+    def _is_blocked_without_admission(
+        self, cleanup: contextlib.ExitStack, client: Object, servers: list[Object]
+    ) -> bool:
+        policies = objects.build_policies(client, self.guarded.statefulset)
+        _egress, admission = [self._create(cleanup, each) for each in policies]
+        self._wait_for_start(client, objects.CONNECTS)
+        if not self._wait_for_success(client, objects.CONNECTS, CONNECT_SECONDS, servers):
+            raise self._build_untested_error(
+                f"the test pod could not connect within {CONNECT_SECONDS} s, although a policy admitted it",
+                "Check whether a cluster-wide network policy blocks traffic between the namespace's pods.",
+            )
+        self.ctx.kube.delete(admission)
+        self._wait_for_start(client, objects.BLOCKED)
+        return self._wait_for_success(client, objects.BLOCKED, BLOCK_SECONDS, servers)
+
+    def _read_servers(self) -> list[Object]:
+        pods = self.ctx.kube.list_objects("Pod", self.ctx.namespace).items
+        statefulset = require_statefulset(self.ctx.kube, self.ctx.namespace, self.guarded.name)
+        owned = views.find_owned_pods(pods, statefulset).values()
+        if ready := [pod for pod in owned if views.parse_pod(pod, self.profile.container_name).ready]:
+            return ready
+        raise self._build_untested_error(f"no pod of StatefulSet {self.guarded.name} is Ready")
+
+    def _start_stand_in(self, cleanup: contextlib.ExitStack, policy: Object) -> Object:
+        pod = self._create(cleanup, objects.build_target(policy, self.members, self.profile))
+        return self._wait_for_start(pod, self.profile.container_name)
+
+    def _create(self, cleanup: contextlib.ExitStack, obj: Object) -> Object:
+        try:
+            created = self.ctx.kube.create(obj)
+        except InvalidObject as error:
+            hint = (
+                "The namespace's quotas and admission policies must allow the test's temporary pods and two"
+                " NetworkPolicies."
+            )
+            raise self._build_untested_error(str(error), hint) from None
+        cleanup.callback(self._delete, created)
+        return created
+
+    def _delete(self, obj: Object) -> None:
+        with contextlib.suppress(PcError):  # the pods have a deadline, and the next test deletes them
+            self.ctx.kube.delete(obj, force=True)
+
+    def _poll(self, pod: Object, seconds: float) -> t.Iterator[tuple[Object, dict[str, Object]]]:
+        """Yield the pod's current state, and all pods of the namespace by UID."""
+        waiter = Waiter(seconds)
+        attempts = waiter.poll(POLL_SECONDS)
+        for listed in helper_pods.poll_pods(self.ctx.kube, self.ctx.namespace, attempts, retry=waiter.retry):
+            describe_wait(f"Pod {pod['metadata']['name']} tests the NetworkPolicy.", self.ctx.namespace)
+            pods = {each["metadata"]["uid"]: each for each in listed}
+            if pod["metadata"]["uid"] not in pods:
+                raise self._build_untested_error(f"pod {pod['metadata']['name']} was deleted")
+            yield pods[pod["metadata"]["uid"]], pods
+
+    def _wait_for_start(self, pod: Object, container: str) -> Object:
+        """Return the pod once the container has been started."""
+        params, problem = self.ctx.params, ""
+        is_stuck = StuckDetector[str](params.get("wait_patience", STUCK_TIMEOUT_SECONDS), lambda code: code)
+        for current, _pods in self._poll(pod, params.get("step_timeout", STEP_TIMEOUT_SECONDS)):
+            pod, state = current, get_container_status(current, container).get("state", {})
+            if state.keys() & {"running", "terminated"} and pod["status"].get("podIP"):
+                return pod
+            problem = views.parse_pod(pod, container).problem_code
+            if has_ended(pod) or is_stuck(problem if get_rule(problem).is_stuck else "", self.ctx.kube.now()):
+                break
+        self._raise_if_server_ended(pod)
+        cause = (
+            f"pod {pod['metadata']['name']} did not start: {helper_pods.explain_failure(self.ctx.kube, pod)}"
+        )
+        if get_rule(problem).is_stuck:  # a member's pod would have the same problem
+            raise Refused(problem, end_sentence(f"Cannot test NetworkPolicy {self.guarded.name}: {cause}"))
+        raise self._build_untested_error(cause)
+
+    def _wait_for_success(
+        self, client: Object, container: str, seconds: float, servers: list[Object]
+    ) -> bool:
+        """Return whether the client's container has ended in time, while the servers kept running."""
+        for pod, pods in self._poll(client, seconds):
+            for server in servers:
+                current = pods.get(server["metadata"]["uid"], {})
+                self._raise_if_server_ended(current)
+                if not current or _list_container_ids(current) != _list_container_ids(server):
+                    raise self._build_untested_error(f"pod {server['metadata']['name']} was restarted")
+            if get_exit_code(pod, container) == 0:
+                return True
+            if has_ended(pod):
+                image = pod["spec"]["containers"][0]["image"]
+                raise self._build_untested_error(
+                    f"the test's Bash script failed in image {image}", "Use an image that has Bash and sleep."
+                )
+        return False
+
+    def _raise_if_server_ended(self, pod: Object) -> None:
+        if has_ended(pod) and pod["metadata"]["labels"].get(names.ROLE_LABEL) == rules.TARGET_ROLE:
+            cause = explain_exit(pod, self.profile.container_name) or "its pod was stopped"
+            text = f"Cannot test NetworkPolicy {self.guarded.name} on an empty server: {cause}."
+            raise Refused("pod_crashing", text, "Check ``pc_image`` and ``pc_resources``.")
+
+    def _build_untested_error(self, cause: str, hint: str = "Run the playbook again.") -> Refused:
+        text = f"Cannot test whether NetworkPolicy {self.guarded.name} blocks other pods: {cause}"
+        return Refused("policy_untested", end_sentence(text), f"{hint} {ACCEPT_HINT}")
+
+    def _build_open_error(self, tested: GuardedPorts, client: Object, server: Object) -> Refused:
+        ports = " or ".join(map(str, tested.ports))
+        text = (
+            f"The pods of StatefulSet {tested.name} are not protected: a pod that is not a client connected"
+            f" to port {ports}. RobustMQ asks for no password there, so such a pod can read and change all"
+            " data."
+        )
+        if admitting := ", ".join(tested.list_admitting_policies(client)):
+            advice = f"NetworkPolicy {admitting} admits that pod. Exclude these ports or these pods there."
+        else:
+            advice = platforms.advise_on_enforcement(
+                self.ctx.kube.get("Node", server["spec"]["nodeName"]) or {}
+            )
+        return Refused("policies_unenforced", text, f"{advice} {ACCEPT_HINT}")
+
+
+def _list_container_ids(pod: Object) -> list[str]:
+    """Return the IDs of the pod's running containers."""
+    statuses = pod["status"].get("containerStatuses") or ()
+    return [each["containerID"] for each in statuses if "running" in each.get("state", {})]

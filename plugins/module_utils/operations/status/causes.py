@@ -1,0 +1,66 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the events that explain why a cluster is unhealthy, and that change what the user should do."""
+
+from __future__ import annotations
+
+import contextlib
+from dataclasses import replace
+
+from ...base.aliases import Object
+from ...base.errors import PcError
+from ...cluster import names
+from ...cluster.advice import adapt_hints_to_cluster
+from ...cluster.model import Health, Observation, Reason
+from ...engine.context import ModuleContext
+from ...engine.manual_scaling import detect_manual_scaling
+from ...k8s.namespaces import is_namespace_terminating
+from ...records.journal import get_backup_id_of_unfinished_restore
+
+
+def explain_health_problems(
+    ctx: ModuleContext, statefulset: Object | None, observation: Observation, health: Health
+) -> Health:
+    """Return a copy of the health result with any underlying cause as its first reason.
+
+    An account that is not allowed to read the evidence for a cause gets only the other findings.
+    """
+    health = adapt_hints_to_cluster(observation, health, ctx.namespace)
+    cause = None
+    with contextlib.suppress(PcError):
+        cause = _find_unfinished_restore(ctx)
+    with contextlib.suppress(PcError):
+        if statefulset is None:
+            cause = cause or _find_namespace_deletion(ctx)
+        elif cause is None and (
+            scaling := detect_manual_scaling(ctx, statefulset, observed=(observation, health))
+        ):
+            return _put_manual_scaling_first(health, scaling.reason)
+    return replace(health, reasons=(cause, *health.reasons)) if cause else health
+
+
+def _find_unfinished_restore(ctx: ModuleContext) -> Reason | None:
+    journal = ctx.kube.get("ConfigMap", names.get_restore_journal_config_map_name(ctx.name), ctx.namespace)
+    if backup_id := get_backup_id_of_unfinished_restore(journal):
+        return Reason(
+            "restore_unfinished",
+            f"A restore from backup {backup_id} has not finished.",
+            hint_values={"backup_id": backup_id},
+        )
+    return None
+
+
+def _find_namespace_deletion(ctx: ModuleContext) -> Reason | None:
+    if not is_namespace_terminating(ctx.kube, ctx.namespace):
+        return None
+    hint = (
+        "To get the cluster back, run the ``recover`` playbook. It keeps the volumes, lets the deletion of"
+        " the namespace finish, and deploys the cluster again on those volumes."
+    )
+    return Reason("namespace_terminating", f"Namespace {ctx.namespace} is being deleted.", hint=hint)
+
+
+def _put_manual_scaling_first(health: Health, scaling: Reason) -> Health:
+    """Return the health result with the manual scaling first, unless a split brain is more urgent."""
+    position = int(health.reasons[0].code == "split_brain")
+    return replace(health, reasons=(*health.reasons[:position], scaling, *health.reasons[position:]))

@@ -1,3 +1,0 @@
-# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
-# SPDX-License-Identifier: GPL-3.0-or-later
-"""Implements the ``restore`` and ``drill`` (restore test) playbooks."""

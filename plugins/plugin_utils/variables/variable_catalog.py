@@ -1,0 +1,105 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Knows the variables that a user can set, and finds those that a run reads."""
+
+from __future__ import annotations
+
+import functools
+import pathlib
+import typing as t
+
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import (
+    checks as variable_checks,
+)
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import unused_variables
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.cluster_choice import (
+    CLUSTER_SELECTORS,
+)
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.evaluation import Evaluator
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.started_playbook import (
+    find_started_playbook,
+)
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.variable_mapping import (
+    load_variable_mapping,
+)
+
+PLAYBOOKS = unused_variables.ROOT / "playbooks"
+ROLES = unused_variables.ROOT / "roles"
+# One role passes these dictionaries of its variables to another.
+OPTION_SETS = ("storage_options", "config_options", "statefulset_options")
+
+
+class VariableCatalog:
+    """The playbook variables and role variables. Every file is read once, for any number of hosts."""
+
+    def __init__(self, loader: t.Any) -> None:
+        self._loader = loader
+        self.roles = [path.name for path in ROLES.iterdir()]
+        self._list_playbook_words = functools.cache(
+            lambda playbook, skipped: unused_variables.list_playbook_words(playbook, self.mapped, skipped)
+        )
+
+    @functools.cached_property
+    def known(self) -> variable_checks.Known:
+        """The playbook variables."""
+        return variable_checks.find_known_variables(
+            path.read_text(encoding="utf-8") for path in PLAYBOOKS.rglob("*.yml")
+        )
+
+    @functools.cached_property
+    def mapped(self) -> t.Mapping[str, t.Any]:
+        """The template that sets each role variable from playbook variables."""
+        return load_variable_mapping(self._loader)
+
+    def load_role_options(self, role: str) -> t.Mapping[str, t.Any]:
+        """Return the argument spec of each variable of a role."""
+        path = ROLES / role / "meta/argument_specs.yml"
+        specs = self._loader.load_from_file(str(path), cache="all", unsafe=True)  # not modified, so no copy
+        options: t.Mapping[str, t.Any] = specs["argument_specs"]["main"]["options"]
+        return options
+
+    def find_role_variable_spec(self, name: str) -> t.Mapping[str, t.Any] | None:
+        """Return the argument spec of a role variable, or None if no role has it."""
+        role = max((each for each in self.roles if name.startswith(f"{each}_")), key=len, default="")
+        spec = self.load_role_options(role).get(name) if role else None
+        return {**spec, "name": name.removeprefix(f"{role}_")} if spec else None
+
+    def list_read_by_play(self, play_file: pathlib.Path, evaluator: Evaluator) -> set[str]:
+        """Return the variables that are set, and that the play in this file reads."""
+        words = set(CLUSTER_SELECTORS)
+        if playbook := find_started_playbook([str(play_file)]).name:
+            skipped = (
+                _list_skipped_files(evaluator, "pc_broker_action", "pc_node_off")
+                if playbook == "broker"
+                else ()
+            )
+            words = self._list_playbook_words(playbook, skipped)
+        elif "pc_shared_connection" in evaluator.names:  # a user's own play has loaded names.yml
+            words = set(self.known)
+        return set(filter(self._is_input, (words & evaluator.names) - self.mapped.keys()))
+
+    def list_read_by_role(self, role: str, evaluator: Evaluator, is_validated: bool) -> set[str]:
+        """Return the variables that are set, and that a role reads, also through each other's templates.
+
+        :param is_validated: Ansible will validate the role's arguments, and thereby read all of them.
+        """
+        is_selective = role == "broker" and not is_validated
+        skipped = _list_skipped_files(evaluator, "broker_action", "broker_node_off") if is_selective else ()
+        names = filter(self._is_input, unused_variables.list_role_words(role, skipped) & evaluator.names)
+        return evaluator.add_referenced(names, lambda name: name in OPTION_SETS or self._is_input(name))
+
+    def _is_input(self, name: str) -> bool:
+        if name.startswith(variable_checks.INTERNAL_PREFIX):
+            return False
+        if name.startswith(variable_checks.PREFIX):
+            return name in self.known
+        return self.find_role_variable_spec(name) is not None
+
+
+def _list_skipped_files(
+    evaluator: Evaluator, action_variable: str, node_variable: str
+) -> tuple[pathlib.Path, ...]:
+    """Return the task files that the broker role does not include for its action."""
+    values, _failures = evaluator.evaluate([action_variable, node_variable])
+    action, node = (str(values.get(name) or "").strip().lower() for name in (action_variable, node_variable))
+    return () if action in ("", "deploy") and not node else (ROLES / "broker/tasks/deploy.yml",)

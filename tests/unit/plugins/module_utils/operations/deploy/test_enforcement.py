@@ -1,0 +1,91 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which NetworkPolicies make a new test necessary, which ports are tested, and the advice for a platform."""
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.network_test import (
+    platforms,
+    rules,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+
+LABELS = {"app": "robustmq", "component": "pc"}
+CLIENT = {"metadata": {"namespace": "mq", "labels": {"team": "a"}}}
+MEMBERS_ONLY = {"from": [{"podSelector": {"matchLabels": LABELS}}], "ports": [{"port": 1228}]}
+
+
+def build_policy(name, *ingress, selector=None, types=("Ingress",), uid=""):
+    spec = {"podSelector": {"matchLabels": selector or {}}, "policyTypes": types, "ingress": ingress}
+    return {"metadata": {"name": name, "uid": uid or name}, "spec": spec}
+
+
+def build_ports(*policies, recorded=""):
+    container = {"ports": [{"name": "grpc", "containerPort": 1228}, {"name": "http", "containerPort": 58080}]}
+    statefulset = {
+        "metadata": {"name": "pc", "annotations": {names.NETWORK_TEST_ANNOTATION: recorded}},
+        "spec": {"template": {"metadata": {"labels": LABELS}, "spec": {"containers": [container]}}},
+    }
+    return rules.GuardedPorts(statefulset, (1228, 1779), policies)
+
+
+OWN = build_policy("pc", MEMBERS_ONLY)
+PASSED = build_ports(OWN).digest
+
+
+@pytest.mark.parametrize(
+    "other, is_due, admits_client",
+    [
+        (build_policy("other", {}), True, True),
+        (build_policy("other", {"from": [{"namespaceSelector": {}}]}), True, True),
+        (build_policy("other", {"ports": [{"port": "grpc"}]}), True, True),
+        (build_policy("other", {"ports": [{"port": 1500, "endPort": 2000}]}), True, True),
+        (build_policy("other", {"ports": [{"protocol": "TCP"}]}), True, True),
+        (build_policy("other", {"from": [{"ipBlock": {"cidr": "0.0.0.0/0"}}]}), True, False),
+        (build_policy("other", {"from": [{"podSelector": {"matchLabels": {"team": "b"}}}]}), True, False),
+        (build_policy("other"), False, False),
+        (build_policy("other", {}, types=["Egress"]), False, False),
+        (build_policy("other", {}, selector={"app": "web"}), False, False),
+        (
+            build_policy("other", {"ports": [{"port": "http"}, {"port": 1228, "protocol": "UDP"}]}),
+            False,
+            False,
+        ),
+    ],
+)
+def test_only_a_policy_that_opens_a_guarded_port_needs_a_new_test(other, is_due, admits_client):
+    guarded = build_ports(OWN, other, recorded=PASSED)
+    assert guarded.is_test_due is is_due
+    assert guarded.list_admitting_policies(CLIENT) == (["other"] if admits_client else [])
+
+
+def test_missing_or_recreated_own_policy_needs_a_new_test_unless_the_network_is_open():
+    assert build_ports(recorded=PASSED).is_test_due
+    assert build_ports(build_policy("pc", MEMBERS_ONLY, uid="new"), recorded=PASSED).is_test_due
+    assert [each.code for each in rules.warn_if_test_is_due(build_ports(OWN))] == ["policy_untested"]
+    assert rules.warn_if_test_is_due(build_ports(recorded=rules.OPEN_NETWORK)) == []
+
+
+@pytest.mark.parametrize("opened, tested", [([], (1228, 1779)), ([1228], (58080,)), ([1228, 58080], ())])
+def test_port_that_the_user_has_opened_to_the_test_pod_is_not_tested(opened, tested):
+    own = build_policy(
+        "pc", MEMBERS_ONLY, *({"from": [{"podSelector": {}}], "ports": [{"port": each}]} for each in opened)
+    )
+    assert rules.choose_member_ports_to_test(PROFILES["v0_4"], build_ports(own), CLIENT) == tested
+
+
+@pytest.mark.parametrize(
+    "labels, version, advice",
+    [
+        ({}, "v1.33.0-eks-802817d", "enableNetworkPolicy"),
+        ({"eks.amazonaws.com/compute-type": "auto"}, "v1.33.0-eks-802817d", "amazon-vpc-cni"),
+        ({}, "v1.33.2-gke.1240000", "gcloud"),
+        ({"kubernetes.azure.com/cluster": "group"}, "v1.33.2", "az aks"),
+        ({"minikube.k8s.io/name": "minikube"}, "v1.33.1", "--cni=calico"),
+        ({}, "v1.33.2+k3s1", "--disable-network-policy"),
+        ({}, "v1.33.2", "Install a network plugin"),
+    ],
+)
+def test_advice_fits_the_platform_of_the_node(labels, version, advice):
+    node = {"metadata": {"labels": labels}, "status": {"nodeInfo": {"kubeletVersion": version}}}
+    assert advice in platforms.advise_on_enforcement(node)
