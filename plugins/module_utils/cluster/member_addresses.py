@@ -3,7 +3,7 @@
 """Works out from the EndpointSlices what the members' DNS names resolve to. Pure.
 
 A name resolves either to the pod's IP address, which changes with every restart, or to the ClusterIP of the
-member's own Service (see ``definition/member_services``).
+member's own Service (see ``render/member_services``).
 """
 
 from __future__ import annotations

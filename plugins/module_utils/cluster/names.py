@@ -59,11 +59,11 @@ PROFILE_ANNOTATION = f"{KEY_PREFIX}profile"  # the server generation that the St
 # On the PVCs of a destroyed cluster: the settings that the cluster must keep when it is deployed again.
 SETTINGS_ANNOTATION = f"{KEY_PREFIX}settings"
 # JSON lists of pod template fields: those that the options have ever declared, and those that an earlier
-# release left behind. ``definition/field_ownership`` explains them.
+# release left behind. ``render/field_ownership`` explains them.
 DECLARED_FIELDS_ANNOTATION = f"{KEY_PREFIX}declared-fields"
 LEFTOVER_FIELDS_ANNOTATION = f"{KEY_PREFIX}leftover-fields"
 BOOTSTRAP_ANNOTATION = f"{KEY_PREFIX}bootstrap"  # during the first start: the final number of members
-# A digest of the NetworkPolicy rules that have passed the test in ``deploy/enforcement``, or "off".
+# A digest of the NetworkPolicy rules that have passed the test in ``engine/network_test``, or "off".
 NETWORK_TEST_ANNOTATION = f"{KEY_PREFIX}network-test"
 # The ordinal that has raft id 1, if it differs from the profile's.
 FIRST_ORDINAL_ANNOTATION = f"{KEY_PREFIX}first-ordinal"

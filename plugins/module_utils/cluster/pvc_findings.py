@@ -4,7 +4,7 @@
 
 The cluster health check and ``pc_pvc_check`` both use these checks, so they always agree about a PVC. Checks
 that only ``pc_pvc_check`` can make, such as those of the template and the PersistentVolume, are in
-``volumes/findings``.
+``cluster/volumes/findings``.
 """
 
 from __future__ import annotations

@@ -140,7 +140,7 @@ def predict_message_loss_on_removal(
 
     If the leaving members have several copies of a shard, the removal copies that shard to another node, so
     it is not lost. This does not work if a leaving member has the only copy of any shard (see
-    ``membership/shard_moves``).
+    ``operations/scale/shard_moves``).
 
     :param nodes: node id -> ordinal.
     """

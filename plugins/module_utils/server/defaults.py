@@ -36,7 +36,7 @@ def build_new_cluster_settings(profile: Profile, user_config: Config | None = No
 
     The result is empty if the server has no message storage engine. If topics have only one replica, the node
     heartbeat timeout is disabled, because no other node could take over a shard (see
-    ``definition/node_address``).
+    ``render/node_address``).
 
     :param user_config: the configuration that the user supplied, if any.
     """

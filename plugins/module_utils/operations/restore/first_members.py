@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checks whether the members that a restore starts first have caught up.
 
-``backup.layout`` explains why some members must start before the others.
+``backups/layout`` explains why some members must start before the others.
 """
 
 from __future__ import annotations
