@@ -182,9 +182,10 @@ def test_operations_that_0_6_0_left_unfinished_end_without_a_conversion(cluster,
     cluster.env = {}
     assert upgrade_runs.run_upgrade(cluster, "0.4.0").exit_code == 0
     assert upgrade_runs.run_rollback(cluster).exit_code == 0
-    backup_id = create_backup(cluster)["id"]
+    assert create_backup(cluster)["id"] and not read_annotation(cluster, "layout")
 
     cluster.env = earlier
+    backup_id = create_backup(cluster)["id"]
     cluster.play_successfully("hibernate", pc_confirm=NAME)
     cluster.env = {}
     for playbook in ("deploy", "upgrade"):
