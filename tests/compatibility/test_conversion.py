@@ -32,6 +32,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.render.s
 
 from tests.compatibility.recordings import NAME, load
 from tests.integration.support.playbooks.releases import FIFTH, FIRST, FOURTH, SECOND, SEVENTH, SIXTH, THIRD
+from tests.support.manifests import build_manifest
 
 OMITTED = dict.fromkeys(STATEFULSET_SPEC)
 CONTRACT = [FIRST, SECOND, THIRD, FOURTH]
@@ -108,5 +109,5 @@ def test_conversion_continues_its_own_rolling_update_but_not_a_canary_update(rel
 def test_newer_layout_is_refused_in_a_cluster_and_in_a_backup(value, codes):
     statefulset = annotate(load_statefulset(PROTECTED[-1]), {layout.LAYOUT_ANNOTATION: value})
     assert [error.reason for error in layout.check_layout_is_known(statefulset)] == codes
-    manifest = {"objects": [export_object(statefulset, "StatefulSet", "apps/v1")]}
+    manifest = build_manifest(objects=[export_object(statefulset, "StatefulSet", "apps/v1")])
     assert [error.reason for error in manifest_objects.check_for_unexpected_objects(manifest, NAME)] == codes

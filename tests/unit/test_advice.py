@@ -244,17 +244,17 @@ def test_only_hints_of_allowlisted_reason_codes_suggest_a_command_that_deletes_o
 
 def test_messages_outside_the_hint_table_name_a_deleting_or_reverting_command_only_in_allowlisted_files():
     paths = [each.path.partition("/")[2] for each in ALL_TEXTS if has_risky_command(each.text)]
-    assert [path for path in paths if path != "reason_hints.py"] == [
-        "render/leftover_volumes.py",  # start without the earlier volumes
+    assert sorted(path for path in paths if path != "base/reason_hints.py") == [
         "operations/deploy/startup/bootstrap_run.py",  # the first start never finished
+        "operations/protect/protection.py",  # the API server's message, which offers no command
         "operations/restore/volume_restorer.py",  # no member has stopped yet
         "operations/restore/volume_restorer.py",
-        "server/versions.py",  # a downgrade
         "operations/upgrade/checks.py",  # the first start never finished
         "operations/upgrade/storage_format.py",  # an unfinished update
-        "operations/protect/protection.py",  # the API server's message, which offers no command
-        "run_summary.py",  # after a canary
-        "run_summary.py",  # an updated member has stopped the upgrade
+        "output/run_summary.py",  # after a canary
+        "output/run_summary.py",  # an updated member has stopped the upgrade
+        "render/leftover_volumes.py",  # start without the earlier volumes
+        "server/versions.py",  # a downgrade
     ]
 
 

@@ -178,7 +178,7 @@ def test_action_group_for_module_defaults_lists_every_module() -> None:
 
 
 # The functions that return a reason code.
-CODE_RETURNING_FUNCTIONS = {("manifests", "find_signature_problem"), ("catalog", "find_problem_code")}
+CODE_RETURNING_FUNCTIONS = {("signed_manifest", "find_problem"), ("catalog", "find_problem_code")}
 
 
 def list_returned_strings(function: ast.FunctionDef) -> set[str]:

@@ -31,7 +31,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     BACKUP_SPEC,
     parse_options,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.records.volumes import HashedFile
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.volumes import (
+    HashedFile,
+    SourcePvc,
+)
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -527,26 +530,21 @@ def test_manifest_source_entry_has_the_settings_needed_to_recreate_the_pvc() -> 
     pvc = replace(build_member_pvc(2), modes=frozenset({"ReadWriteOnce", "Filesystem"}))
     source = build_cluster_state().members[2]
     description = plan.describe_source_pvc(source, pvc, "ebs", "snap-1")
-    expected = {
-        "ordinal": 2,
-        "id": 3,
-        "claim": "data-pc-2",
-        "claim_uid": "uid-data-pc-2",
-        "size": "1Gi",
-        "capacity": "1Gi",
-    }
-    assert description == {
-        **expected,
-        "class": "ssd",
-        "mode": "ReadWriteOnce",
-        "volume": "pv-data-pc-2",
-        "driver": "ebs",
-        "handle": "snap-1",
-    }
-    assert (
-        plan.describe_source_pvc(source, replace(pvc, storage_class=None, modes=frozenset()), "", "")["class"]
-        == ""
+    assert description == SourcePvc(
+        ordinal=2,
+        id=3,
+        claim="data-pc-2",
+        claim_uid="uid-data-pc-2",
+        size="1Gi",
+        capacity="1Gi",
+        class_name="ssd",
+        mode="ReadWriteOnce",
+        volume="pv-data-pc-2",
+        driver="ebs",
+        handle="snap-1",
     )
+    without_class = replace(pvc, storage_class=None, modes=frozenset())
+    assert plan.describe_source_pvc(source, without_class, "", "").class_name == ""
 
 
 def test_find_member_pvc_returns_the_members_own_pvc_or_none() -> None:

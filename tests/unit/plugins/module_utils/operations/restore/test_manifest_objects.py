@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import copy
 import typing as t
+from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
@@ -14,6 +15,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.render.settings import ClusterSpec
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+
+from tests.support.manifests import build_manifest
 
 from ...restore_world import NEW_JOURNAL
 
@@ -28,6 +31,10 @@ STS: Object = {
     "metadata": {"name": "pc", "namespace": "ns"},
     "spec": {"replicas": 3, "serviceName": "pc-headless", "template": {"spec": SPEC}},
 }
+
+
+def with_objects(objects):
+    return replace(build_manifest(), objects=objects)
 
 
 def build_object(kind: str, name: str, version: str = "v1") -> Object:
@@ -59,7 +66,7 @@ FOREIGN_OBJECTS = [
 def test_restore_accepts_a_backup_manifest_with_only_the_clusters_statefulset_and_supporting_objects() -> (
     None
 ):
-    assert manifest_objects.check_for_unexpected_objects({"objects": OWN_OBJECTS}, "pc") == []
+    assert manifest_objects.check_for_unexpected_objects(with_objects(OWN_OBJECTS), "pc") == []
 
 
 @pytest.mark.parametrize(
@@ -68,7 +75,7 @@ def test_restore_accepts_a_backup_manifest_with_only_the_clusters_statefulset_an
 def test_restore_refuses_a_backup_manifest_with_an_object_of_an_unexpected_kind_or_name(
     foreign_object: Object,
 ) -> None:
-    errors = manifest_objects.check_for_unexpected_objects({"objects": [*OWN_OBJECTS, foreign_object]}, "pc")
+    errors = manifest_objects.check_for_unexpected_objects(with_objects([*OWN_OBJECTS, foreign_object]), "pc")
     assert [error.reason for error in errors] == ["object_foreign"]
 
 
@@ -84,7 +91,7 @@ def test_restore_refuses_a_backup_manifest_with_an_object_of_an_unexpected_kind_
     ],
 )
 def test_restore_refuses_a_backup_manifest_with_a_malformed_object(damage: t.Any) -> None:
-    errors = manifest_objects.check_for_unexpected_objects({"objects": [*OWN_OBJECTS, damage]}, "pc")
+    errors = manifest_objects.check_for_unexpected_objects(with_objects([*OWN_OBJECTS, damage]), "pc")
     assert [error.reason for error in errors] == ["object_foreign"]
 
 
@@ -148,11 +155,11 @@ def test_service_missing_from_a_backup_is_added_only_if_the_collection_deployed_
 ) -> None:
     annotations = {names.PROFILE_ANNOTATION: "contract"} if is_managed else {}
     deployed = {**STS, "metadata": {**STS["metadata"], "annotations": annotations}}
-    manifest = {"objects": [deployed, build_object("Service", "pc-headless")]}
+    manifest = with_objects([deployed, build_object("Service", "pc-headless")])
     cluster_spec = ClusterSpec("ns", "pc", 3, "cluster.local", PROFILES["contract"])
     completed = manifest_objects.add_missing_services(manifest, cluster_spec)
     assert [
-        each["metadata"]["name"] for each in completed["objects"] if each["kind"] == "Service"
+        each["metadata"]["name"] for each in completed.objects if each["kind"] == "Service"
     ] == expected_services
     assert (
         manifest_objects.check_for_unexpected_objects(completed, "pc") == []

@@ -12,6 +12,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import (
     BrokerSettings,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records import manifest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.render.broker import (
     expose_option,
     exposure,
@@ -152,8 +153,8 @@ def test_pods_keep_the_brokers_name_unless_a_load_balancer_has_it(
 @pytest.mark.parametrize("internal", [None, [1], [{"port": "1"}]])
 def test_a_backup_with_malformed_internal_ports_has_no_usable_service(internal):
     fields = {"ports": [], "annotations": {}, "labels": {}}
-    assert broker_service.are_valid_fields(fields)
-    assert not broker_service.are_valid_fields(fields | {broker_service.INTERNAL_PORTS: internal})
+    assert manifest._drop_damaged_service(fields) == fields
+    assert not manifest._drop_damaged_service(fields | {broker_service.INTERNAL_PORTS: internal})
 
 
 @pytest.mark.parametrize(
