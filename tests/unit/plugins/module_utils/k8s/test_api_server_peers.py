@@ -40,7 +40,9 @@ def build_node(address: str, annotations: Object, labels: Object | None = None) 
 
 def discover(nodes: list[Object] | None, *api_groups: str, policy: Object | None = None) -> tuple[t.Any, ...]:
     slices = SimpleNamespace(items=[{"endpoints": [{"addresses": ["192.0.2.1"]}]}])
-    kube: t.Any = SimpleNamespace(list_objects=lambda *_args: slices, has_api_group=api_groups.__contains__)
+    kube: t.Any = SimpleNamespace(
+        list_objects=lambda *_args, **_selectors: slices, has_api_group=api_groups.__contains__
+    )
     return lookups.discover_api_server_sources(kube, nodes, policy)
 
 

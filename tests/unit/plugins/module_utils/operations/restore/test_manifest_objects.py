@@ -163,5 +163,5 @@ def test_service_missing_from_a_backup_is_added_only_if_the_collection_deployed_
     ] == expected_services
     assert (
         manifest_objects.check_for_unexpected_objects(completed, "pc") == []
-        and manifest_objects.add_missing_services(completed, cluster_spec) is completed
+        and manifest_objects.add_missing_services(completed, cluster_spec) == completed
     )
