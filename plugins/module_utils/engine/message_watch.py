@@ -54,7 +54,7 @@ def read_failure_counters(ctx: ModuleContext, observation: Observation) -> Failu
 
 
 class FailedWriteWatch:
-    """Counts the broker's failed writes during one procedure, and names the topics that land on members."""
+    """Counts the broker's failed writes during one operation, and names the topics that land on members."""
 
     def __init__(self, ctx: ModuleContext) -> None:
         self._ctx = ctx
@@ -85,7 +85,7 @@ class FailedWriteWatch:
         return {"failed_writes": count}
 
     def build_result(self) -> Object:
-        """Return the module's return value, which includes earlier procedures of the same module run."""
+        """Return the module's return value, which includes earlier operations of the same module run."""
         counts = self._ctx.failed_write_counts
         return {RESULT_KEY: message_risk.add_counts(counts)} if counts else {}
 
