@@ -19,7 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.base.err
     Unreachable,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import rest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import pod_routes, rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login import credential_plugins
 
 from tests.support.messages import mentions
@@ -86,11 +86,14 @@ def test_rejected_request_is_resent_with_reloaded_credentials(
     tmp_path: pathlib.Path,
     user: t.Callable[[pathlib.Path], dict[str, t.Any]],
     act: t.Callable[[Kube], object],
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
+    # On a busy machine, a login can outlast the proxy's head start. The port-forward would then be counted.
+    monkeypatch.setattr(pod_routes, "PROXY_HEAD_START_SECONDS", 20)
     server = TokenChecker("one")
     (tmp_path / "token").write_text("one")
     with serve_responses(server) as connection:
-        kube = Kube(write_kubeconfig(tmp_path, connection.host, user(tmp_path)))
+        kube = Kube(write_kubeconfig(tmp_path, connection.host, user(tmp_path)), request_timeout=60)
         assert act(kube) == {"good": True}
         server.token = "two"
         (tmp_path / "token").write_text("two")

@@ -200,7 +200,7 @@ def test_backup_fails_when_the_copy_misses_more_records_than_it_has_unapplied_lo
     check_copy(backup_run, build_record_lists(w="a"), applied=97)  # the three are in its log
     assert backup_run.record_summary and backup_run.record_summary.unapplied == 3
     check_copy(backup_run, build_record_lists(w="abcd"))
-    assert backup_run.record_summary["records"].keys() == {"w"} and not backup_run.warnings
+    assert backup_run.record_summary.records.keys() == {"w"} and not backup_run.warnings
 
 
 @pytest.mark.parametrize("profile, warning_codes", [("contract", []), ("v0_4", ["content_unknown"])])

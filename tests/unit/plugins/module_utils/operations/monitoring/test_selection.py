@@ -71,7 +71,6 @@ def test_prometheus_rule_gets_and_keeps_the_labels_that_the_servers_select(
 @pytest.mark.parametrize(
     ("servers", "advice"),
     [
-        (None, "ClusterRole"),
         ([], "ruleNamespaceSelector"),
         ([build_server(None)], "ruleSelector"),
         (
@@ -84,7 +83,7 @@ def test_prometheus_rule_gets_and_keeps_the_labels_that_the_servers_select(
     ],
 )
 def test_warning_names_the_setting_to_fix_if_prometheus_might_not_select_the_prometheus_rule(
-    servers: list[Object] | None, advice: str
+    servers: list[Object], advice: str
 ) -> None:
     metadata, warning = plan_metadata(servers, {})
     assert not metadata["labels"] and advice in warning

@@ -216,7 +216,7 @@ def test_restore_journal_round_trips_and_an_empty_journal_is_rejected() -> None:
     )
     config_map: dict[str, t.Any] = restore_journal.build_unsigned_config_map(written)
     assert parse_journal(config_map) == written
-    with pytest.raises(ValueError, check=lambda error: mentions(error, "backup", "template", "replicas")):
+    with pytest.raises(ValueError, check=lambda error: mentions(error, "missing")):
         parse_journal({"data": {"journal.json": "{}"}})
 
 

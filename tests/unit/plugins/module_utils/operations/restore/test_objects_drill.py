@@ -11,14 +11,17 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.base.err
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.restore import objects
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
+from tests.support import manifests
+
 from ...copies.test_verification import build_statefulset_with_sidecars
 
 Object = dict[str, t.Any]
 CONTRACT = PROFILES["contract"]
 
 
-def build_manifest(*addresses: str) -> Object:
-    return {"groups": {"metadata_0": {"nodes": {str(i): a for i, a in enumerate(addresses, 1)}}}}
+def build_manifest(*addresses):
+    nodes = {str(i): address for i, address in enumerate(addresses, 1)}
+    return manifests.build_manifest(groups={"metadata_0": {"term": 1, "voters": [], "nodes": nodes}})
 
 
 def test_member_hostnames_are_read_from_the_backups_raft_membership_by_ordinal() -> None:
