@@ -11,7 +11,8 @@ breaking_changes:
     ``pc_member_services`` for that run.
   - >-
     deploy - the conversion replaces the publicly known password of the MQTT user ``admin``, and the publicly known credentials of the admin API. Before you
-    run ``deploy``, give the clients that use the password ``robustmq`` their own users. The new credentials are in the Secrets ``NAME-mqtt`` and ``NAME-admin``.
+    run ``deploy``, give the clients that use the password ``robustmq`` their own users. The new credentials are in the Secrets ``NAME-mqtt``
+    and ``NAME-admin``.
 minor_changes:
   - >-
     deploy - writes the annotation ``layout`` on the members' StatefulSet. Every playbook fails with ``format_newer``, before any write, on a cluster or backup

@@ -3,5 +3,5 @@
 ---
 bugfixes:
   - >-
-    A new or replaced member formed a second raft cluster if the network plugin admitted its pod too late. On ``v0_4``, the member now waits until it reaches a peer.
-    On ``contract``, ``deploy`` starts such a member again on a new volume.
+    A new or replaced member formed a second raft cluster if the network plugin admitted its pod too late. On ``v0_4``, the member now waits until it
+    reaches a peer. On ``contract``, ``deploy`` starts such a member again on a new volume.

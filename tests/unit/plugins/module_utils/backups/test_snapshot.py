@@ -30,7 +30,11 @@ def build_runner(*namespaces: str) -> t.Any:
         {"spec": {"volumeSnapshotRef": {"namespace": each}, "source": {"snapshotHandle": "snap-1"}}}
         for each in namespaces
     ]
-    kube = SimpleNamespace(get=lambda *_args: None, list_objects=lambda _kind: ObjectList(contents, "1"))
+    kube = SimpleNamespace(
+        list_rules=lambda _namespace: [dict.fromkeys(("verbs", "apiGroups", "resources"), ("*",))],
+        get=lambda *_args: None,
+        list_objects=lambda _kind: ObjectList(contents, "1"),
+    )
     return SimpleNamespace(kube=kube)
 
 

@@ -38,6 +38,12 @@ def requested_paths(tmp_path: pathlib.Path) -> t.Iterator[list[str]]:
             self.end_headers()
             self.wfile.write(b'{"kind": "Status", "code": 404, "reason": "NotFound"}')
 
+        def do_POST(self) -> None:  # the permission check
+            self.rfile.read(int(self.headers["Content-Length"]))
+            self.send_response(201)
+            self.end_headers()
+            self.wfile.write(b'{"status": {"allowed": true}}')
+
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
         for file in ("right", "wrong"):
             url = f"http://127.0.0.1:{server.server_port}/{file}"
