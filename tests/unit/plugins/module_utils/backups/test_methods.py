@@ -61,5 +61,5 @@ def test_storage_method_name_appears_only_in_its_own_source_file_and_the_method_
         for node in ast.walk(ast.parse(path.read_text()))
         if isinstance(node, ast.Constant) and node.value == name
     }
-    allowed_files = {"backups/methods.py", f"backup/{name}.py"}
+    allowed_files = {"backups/methods.py", f"backups/{name}.py"}
     assert {path for path in files_with_name if not path.startswith("copies/")} <= allowed_files

@@ -28,7 +28,7 @@ class ScriptedCopier(VolumeCopier):
 
     outcomes: t.ClassVar[list[t.Any]] = []
 
-    def prepare_source_member(self, source: t.Any, state: t.Any, record: t.Any) -> None:
+    def _prepare_source_member(self, source: t.Any, state: t.Any, record: t.Any) -> None:
         """Do nothing, as if the member had stopped and the source had caught up."""
 
     def delete_temporary_objects(self, kept_pvc_name: str = "") -> None:
