@@ -7,7 +7,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from ..base.aliases import Object
-from ..base.errors import InvalidObject
+from ..base.errors import Forbidden, InvalidObject
 from ..base.wait import describe_wait, poll_until_timeout
 from .client import Kube
 from .security import (
@@ -78,7 +78,7 @@ def _is_pod_rejected_for_uid_range(kube: Kube, namespace: str) -> bool:
         try:
             kube.create(pod, dry_run=True)
             return False
-        except InvalidObject as exc:
+        except (Forbidden, InvalidObject) as exc:  # a restore test without a broker needs to create no pod
             if MISSING_SERVICE_ACCOUNT_TEXT not in str(exc):
                 return OPENSHIFT_SCC_ANNOTATION_PREFIX in str(exc)
     return False

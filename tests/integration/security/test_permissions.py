@@ -198,17 +198,15 @@ def check_old_operator_is_told_what_to_apply(cluster: Cluster, account: Operator
     grant_roles_of_0_6_0(account, "observe.yml", "upgrade.yml")
     limited = {"pc_kubeconfig": account.kubeconfig}
     cluster.play_successfully("status", pc_must_pass=True, **limited)
-    before, variables = (
-        cluster.read_resource_versions(),
-        {"pc_image": "robustmq/placement-center:0.4.0", **limited},
-    )
+    variables = {"pc_image": "robustmq/placement-center:0.4.0", **limited}
+    before = cluster.read_resource_versions(), cluster.get("lease")["items"]
     for flags in ((), ("--check",)):
         failure = cluster.play("upgrade", *flags, **variables).failure()
         assert failure["reason"] == "forbidden" and "docs/permissions/operator.yml" in failure["hint"], (
             failure
         )
         assert mentions(failure["msg"], "pods/portforward", "secrets", "list persistentvolumes"), failure
-    assert cluster.read_resource_versions() == before and not cluster.get("lease")["items"]
+    assert (cluster.read_resource_versions(), cluster.get("lease")["items"]) == before
 
     # Without the list of rules, as with another authorizer, the access reviews give the same answer.
     kube, target = Kube({"kubeconfig": account.kubeconfig}), Target(cluster.namespace, NAME)

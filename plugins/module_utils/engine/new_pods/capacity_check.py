@@ -36,7 +36,8 @@ def check_new_pods(
     :param nodes: all nodes; None to read them.
     """
     if nodes is None:
-        nodes = node_search.read_nodes_until(ctx.kube, lambda found: len(found) > MAX_NODES)
+        with contextlib.suppress(Forbidden):  # a scheduled restore test may not list nodes
+            nodes = node_search.read_nodes_until(ctx.kube, lambda found: len(found) > MAX_NODES)
     template = statefulset["spec"]["template"]
     requests = capacity.get_requests(template)
     if not requests or not nodes or len(nodes) > MAX_NODES:
