@@ -65,7 +65,7 @@ def test_nested_wait_that_raises_restores_the_progress_description_of_the_outer_
 def test_every_polling_loop_in_module_utils_reports_what_it_is_waiting_for():
     loops = {
         f"{path}:{node.lineno}": ast.unparse(node)
-        for path in pathlib.Path(wait.__file__).parent.rglob("*.py")
+        for path in pathlib.Path(wait.__file__).parents[1].rglob("*.py")
         if ".poll(" in (source := path.read_text())
         for node in ast.walk(ast.parse(source))
         if isinstance(node, ast.For) and ".poll(" in ast.unparse(node.iter)
