@@ -29,10 +29,7 @@ from ...server.mqtt_calls import MqttClient
 if t.TYPE_CHECKING:
     from ...engine.clients.probe import ClientProbe
 
-PORT_FORWARD_HINT = (
-    "Grant this account the Role in ``docs/permissions/observer.yml``, and install the Python package"
-    " websocket-client."
-)
+PORT_FORWARD_HINT = "Grant this account the Role in ``docs/permissions/observer.yml``."
 
 
 @dataclass
