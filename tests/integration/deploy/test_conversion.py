@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import time
+
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.render.settings import (
     CONFIG_SPEC,
@@ -38,6 +40,7 @@ __all__ = ["members"]
 pytestmark = pytest.mark.long
 
 LAYOUT = "placement-center.robustmq.io/layout"
+DISCONNECT_SECONDS = 10
 QUEUED = [("queued", str(number)) for number in range(20)]
 
 
@@ -56,6 +59,8 @@ def queue_messages(broker, client_ids):
             with broker.connect(client_id, keep_session=True) as client:
                 client.subscribe("queued")
                 wait_for_payloads(client, [("queued", "first")])
+        # Until it has stored a disconnect, RobustMQ delivers to the closed connection and drops the message.
+        time.sleep(DISCONNECT_SECONDS)
         for message in QUEUED:
             publisher.publish_until_accepted(*message)
 
