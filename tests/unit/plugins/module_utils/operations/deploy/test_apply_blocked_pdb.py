@@ -19,6 +19,7 @@ from ...engine import test_disruption_budget
 
 CLUSTER = ClusterSpec("ns", "pc", 3, "cluster.local", PROFILES["contract"])
 FACTS = DeployFacts({}, None, None, None)
+observe_fake_cluster = test_disruption_budget.observe_fake_cluster  # a fixture
 
 
 def test_deploy_sees_no_change_in_a_pdb_that_blocks_evictions_and_the_next_operation_unblocks_it() -> None:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
@@ -31,10 +32,7 @@ def build_hashed_file(text: str) -> HashedFile:
     return HashedFile(PATH, len(text), "600", verify._compute_sha256(text))
 
 
-MANIFEST_WITH_ID_FILE: Object = {
-    **MANIFEST,
-    "files": [{"path": PATH, "size": len(SOURCE_TEXT), "sha256": verify._compute_sha256(SOURCE_TEXT)}],
-}
+MANIFEST_WITH_ID_FILE = replace(MANIFEST, files=(build_hashed_file(SOURCE_TEXT),))
 
 
 class FakeKube:
@@ -75,7 +73,7 @@ def stage_member_id_file(data: Object | None, on_volume: str) -> tuple[str, Obje
     """Return the text that would be written to the volume, and the ConfigMap's data afterwards."""
     kube = FakeKube(data)
     parts: dict[str, t.Any] = {"kube": kube, "job_runner": FakeJobRunner(), "log": print}
-    restorer = VolumeRestorer(**parts, manifest=MANIFEST_WITH_ID_FILE, profile=CONTRACT)
+    restorer = VolumeRestorer(**parts, planned_manifest=MANIFEST_WITH_ID_FILE, profile=CONTRACT)
     staged = restorer._stage_member_id_files_in_config_map(
         NEW_JOURNAL, 0, "i0", "claim", (PATH,), (build_hashed_file(on_volume),)
     )

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import typing as t
 from dataclasses import replace
@@ -261,7 +262,7 @@ def test_each_obstacle_to_scaling_fails_the_preconditions_with_only_its_own_reas
 
 
 @given(
-    st.sampled_from(state_annotations.ScalingRecord._fields),
+    st.sampled_from([each.name for each in dataclasses.fields(state_annotations.ScalingRecord)]),
     st.none() | st.booleans() | st.lists(st.integers()) | st.just(10**9),
 )
 def test_scaling_rejects_an_annotation_with_a_value_of_the_wrong_type(field: str, value: object) -> None:
