@@ -79,7 +79,8 @@ def drain_member(namespace: str, ordinal: int | None, check_mode: bool = False, 
         mock.patch.object(node_changes, "needs_detach", return_value=True),
         mock.patch.object(drain_run, "_verify_drained_nodes", return_value=[node]),
     ):
-        return drain_run.restart_or_drain(ModuleContext(params | options, check_mode))
+        ctx = ModuleContext(params | options, check_mode)
+        return {**drain_run.restart_or_drain(ctx), "warnings": ctx.warnings}
 
 
 def read_pod_nodes(cluster: Cluster) -> dict[str, str]:
