@@ -24,6 +24,7 @@ from ..records.names import (
     BackupRef,
     build_backup_labels,
     build_object_name,
+    get_restore_journal_config_map_name,
     parse_object_name_suffix,
 )
 from ..records.signed_manifest import (
@@ -306,9 +307,7 @@ class BackupStore:
         """Return the IDs of the backups that a restore or a restore test is reading."""
         selector = f"{STATEFULSET_LABEL}={self.name},!{BACKUP_LABEL}"
         pvcs = self.kube.list_objects("PersistentVolumeClaim", self.namespace, selector).items
-        journal = self.kube.get(
-            "ConfigMap", names.get_restore_journal_config_map_name(self.name), self.namespace
-        )
+        journal = self.kube.get("ConfigMap", get_restore_journal_config_map_name(self.name), self.namespace)
         texts = [
             get_backup_id_of_unfinished_restore(journal),
             *(pvc["metadata"]["name"] for pvc in pvcs),

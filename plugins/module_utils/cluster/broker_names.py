@@ -7,8 +7,8 @@ from __future__ import annotations
 import typing as t
 
 from ..base.aliases import Object
-from ..records.names import BROKER_ID, DEFAULT_BROKER_NAME
-from .names import KEY_PREFIX, format_pvc_name
+from ..records.names import BROKER_ID, DEFAULT_BROKER_NAME, format_pvc_name
+from .names import KEY_PREFIX
 
 CONTAINER = DEFAULT_BROKER_NAME
 CONFIG_FILE = "server.toml"

@@ -12,11 +12,12 @@ from dataclasses import dataclass, field
 
 from ..base.errors import Refused
 from ..base.reasons import get_hint
+from ..records.names import format_pvc_name
 from ..server.content import RecordComparison
 from ..server.metrics import ProbeResult, RaftGroupView
 from ..server.profiles import DEFAULT_SNAPSHOT_BEHAVIOR, RaftSnapshotBehavior
 from .member_addresses import MemberAddresses
-from .names import DEFAULT_PVC_TEMPLATE, PAUSED_ANNOTATION, format_pvc_name
+from .names import DEFAULT_PVC_TEMPLATE, PAUSED_ANNOTATION
 
 
 @dataclass(frozen=True)

@@ -18,9 +18,6 @@ from ..base.untrusted import parse_non_negative_int, try_parse_record
 from ..k8s.objects import get_annotations
 from ..records import formats
 from ..records.names import DEFAULT_PVC_TEMPLATE, KEY_PREFIX
-from ..records.names import RESTORE_LABEL as RESTORE_LABEL
-from ..records.names import format_pvc_name as format_pvc_name
-from ..records.names import get_restore_journal_config_map_name as get_restore_journal_config_map_name
 from ..records.state_annotations import (
     PHASE_DONE,
     UNREADABLE_REPLACEMENT,

@@ -9,13 +9,14 @@ import typing as t
 
 from ..base.aliases import Object
 from ..base.untrusted import parse_record
-from ..cluster.names import KEY_PREFIX, RESTORE_LABEL
+from ..cluster.names import KEY_PREFIX
 from ..k8s.api_server_peers import (
     ApiServerSource,
     build_api_server_policy_peers,
     find_api_server_policy_peers,
 )
 from ..records.annotations import SavedIngress
+from ..records.names import RESTORE_LABEL
 
 # Stores the original ingress rules on the NetworkPolicy while clients are blocked.
 ORIGINAL_INGRESS_ANNOTATION = f"{KEY_PREFIX}ingress"

@@ -23,6 +23,7 @@ from ..cluster import names
 from ..k8s.client import Kube
 from ..records import formats
 from ..records.journal import JOURNAL_KEY, get_backup_id_of_unfinished_restore, has_restore_stopped_members
+from ..records.names import get_restore_journal_config_map_name
 from .client_access import is_blocking_clients
 from .lease_rules import (
     LEASE_DURATION_SECONDS,
@@ -42,7 +43,7 @@ def check_for_unfinished_restore(kube: Kube, namespace: str, name: str, operatio
     No other operation may change the cluster until the restore has finished. The Lease cannot ensure that,
     because an interrupted restore does not hold it. Backups continue while the restore has stopped no member.
     """
-    journal_name = names.get_restore_journal_config_map_name(name)
+    journal_name = get_restore_journal_config_map_name(name)
     journal = None if operation == "restore" else kube.get("ConfigMap", journal_name, namespace)
     backup_id = get_backup_id_of_unfinished_restore(journal)
     if not (journal and backup_id):

@@ -9,11 +9,12 @@ import typing as t
 
 from ..base.aliases import Object
 from ..cluster.model import Pod
-from ..cluster.names import POD_INDEX_LABEL, POD_NAME_LABEL, ROLE_LABEL, SEED_LABEL, format_pvc_name
+from ..cluster.names import POD_INDEX_LABEL, POD_NAME_LABEL, ROLE_LABEL, SEED_LABEL
 from ..cluster.object_defaults import HELPER_POD_REQUESTS
 from ..cluster.scheduling import REQUIRED_AFFINITY_FIELD
 from ..k8s.objects import DISABLED_DNS_SETTINGS
 from ..k8s.selectors import matches_selector
+from ..records.names import format_pvc_name
 from ..server.profiles import Profile
 
 REVISION_LABEL = "controller-revision-hash"

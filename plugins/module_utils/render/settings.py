@@ -13,9 +13,10 @@ from dataclasses import dataclass
 
 from ..base.aliases import Options
 from ..base.errors import BadInput
-from ..cluster.names import build_selector_labels, format_pvc_name
+from ..cluster.names import build_selector_labels
 from ..cluster.sizing import MEMBER
 from ..k8s.option_validation import validate_pinned_image
+from ..records.names import format_pvc_name
 from ..server.profiles import Profile
 from ..server.versions import detect_profile_from_image
 

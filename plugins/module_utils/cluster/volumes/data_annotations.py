@@ -15,6 +15,7 @@ from ...base.untrusted import try_parse_record
 from ...k8s.objects import get_desired_ordinals
 from ...records.annotations import DataAnnotation
 from ...records.formats import serialize_record
+from ...records.names import format_pvc_name
 from ...records.state_annotations import MAX_PLAUSIBLE_MEMBERS
 from ...server import versions
 from ...server.profiles import Profile
@@ -25,7 +26,6 @@ from ..names import (
     PVC_RECORD_ANNOTATION,
     filter_cluster_pvcs,
     find_data_pvc_template,
-    format_pvc_name,
     is_terminating,
 )
 from ..views import parse_pod, parse_statefulset

@@ -11,9 +11,9 @@ import typing as t
 from dataclasses import dataclass
 
 from ...k8s.quantities import parse_quantity
+from ...records.names import format_pvc_name
 from .. import names, pvc_findings
 from ..model import Pvc, PvcMount, Reason
-from ..names import format_pvc_name
 from ..pvc_findings import build_pvc_finding
 from ..views import list_other_pods_writing_to_pvc
 from .model import (

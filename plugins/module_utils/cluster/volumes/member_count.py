@@ -12,6 +12,7 @@ import typing as t
 
 from ...base.aliases import Object
 from ...k8s.objects import get_annotations, get_desired_ordinals
+from ...records.names import format_pvc_name
 from .. import names
 from ..members import check_unfinished_operations
 from ..model import Health, Member, Observation, Reason
@@ -95,7 +96,7 @@ def _build_hint_to_start_members(
         if pvc.get("status", {}).get("phase") == "Bound" and not names.is_terminating(pvc)
     }
     if all(
-        names.format_pvc_name(name, first_ordinal + index, template) in intact_names
+        format_pvc_name(name, first_ordinal + index, template) in intact_names
         for index in range(member_count)
     ):
         return f"Scale the StatefulSet back up with ``{command}``. The stopped members still have their PVCs."

@@ -22,6 +22,7 @@ from ...k8s.client import check_configmaps_and_secrets_exist, require_statefulse
 from ...k8s.lookups import try_read_volume
 from ...k8s.objects import get_desired_ordinals, replace_pod_template
 from ...k8s.pod_references import find_configmap_and_secret_references
+from ...records.names import format_pvc_name
 from .. import resize_rules
 from ..context import ModuleContext
 from ..pod_resize import explain_why_pods_cannot_resize
@@ -61,7 +62,7 @@ class ServerPods:
             Successor(
                 pod,
                 next_pod.predict_pod(pod, template, self.get_template(pod)),
-                try_read_volume(kube, volumes.get(names.format_pvc_name(name, ordinal, pvc_template), "")),
+                try_read_volume(kube, volumes.get(format_pvc_name(name, ordinal, pvc_template), "")),
                 [peer["spec"]["nodeName"] for other, peer in placed.items() if other != ordinal],
             )
             for ordinal, pod in sorted(placed.items())

@@ -19,6 +19,7 @@ from ...cluster.shard_survey import read_shard_placement
 from ...cluster.volumes import pvc_record
 from ...cluster.volumes.observe import parse_statefulset_pvcs, parse_statefulset_storage
 from ...cluster.volumes.pvc_record import PvcRecordUpdateResult
+from ...records.names import format_pvc_name
 from ...server.profiles import PROFILES
 from ...server.shards import has_message_storage
 
@@ -88,7 +89,7 @@ def _try_to_record_pvcs_once(
 
     sts = parse_statefulset_storage(statefulset, [])
     template_name = names.find_data_pvc_template(statefulset)
-    expected_names = [names.format_pvc_name(name, ordinal, template_name) for ordinal in sts.ordinals]
+    expected_names = [format_pvc_name(name, ordinal, template_name) for ordinal in sts.ordinals]
     raw_pvcs = kube.list_objects("PersistentVolumeClaim", namespace).items
     pvcs = parse_statefulset_pvcs(raw_pvcs, sts, {})
     current_bindings = pvc_findings.collect_pvc_bindings(pvcs)

@@ -27,6 +27,7 @@ from ...k8s.storage.volumes import try_list_volumes
 from ...migrate import layout_1
 from ...migrate.storage_class import keep_existing_parameters
 from ...records.journal import get_backup_id_of_unfinished_restore
+from ...records.names import format_pvc_name, get_restore_journal_config_map_name
 from ...render import (
     active_config,
     admin_credentials,
@@ -84,7 +85,7 @@ def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> Depl
             sts_options,
             kube.get,
             "ConfigMap",
-            names.get_restore_journal_config_map_name(cluster.name),
+            get_restore_journal_config_map_name(cluster.name),
             namespace,
         )
         admin_secret_future = submit_if(
@@ -436,7 +437,7 @@ def _are_pvcs_untouched_by_server(
     with the desired server profile, which can start at another ordinal.
     """
     pvc_names = {
-        names.format_pvc_name(cluster.name, ordinal) for ordinal in get_desired_ordinals(statefulset)
+        format_pvc_name(cluster.name, ordinal) for ordinal in get_desired_ordinals(statefulset)
     } | set(cluster.pvcs)
     pods = kube.list_objects("Pod", cluster.namespace).items
     return not is_externally_created(statefulset) and unused_volumes.are_pvcs_untouched_by_server(

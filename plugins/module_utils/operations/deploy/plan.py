@@ -17,7 +17,6 @@ from ...cluster.names import (
     DECLARED_FIELDS_ANNOTATION,
     PVC_RECORD_ANNOTATION,
     check_server_profile_matches,
-    format_pvc_name,
     get_bootstrap_replica_count,
 )
 from ...cluster.nodes import spread
@@ -30,6 +29,7 @@ from ...k8s.objects import get_annotations, get_desired_ordinals, strip_server_f
 from ...k8s.quantities import parse_quantity
 from ...k8s.storage import locations
 from ...records.annotations import DataAnnotation
+from ...records.names import format_pvc_name
 from ...render import field_ownership, leftover_volumes, storage_class
 from ...render.admin_credentials import AdminSecret
 from ...render.changes import ObjectChange, is_externally_created, iter_changed_paths

@@ -41,7 +41,7 @@ from ...k8s.storage.volume_commands import format_retain_pv_command
 from ...k8s.storage.volumes import ClaimRef, get_claim_ref, make_claim_ref_matcher, patch_pv_after_owner_check
 from ...records.annotations import DataAnnotation, PvcBinding
 from ...records.journal import get_backup_id_of_unfinished_restore
-from ...records.names import list_possible_broker_names
+from ...records.names import get_restore_journal_config_map_name, list_possible_broker_names
 from ...render import active_config, member_dns, preserved_settings
 from ...server.profiles import PROFILES, detect_profile_from_container, find_server_container
 from ..protect import protection
@@ -75,7 +75,7 @@ def find_cluster_resources(kube: Kube, namespace: str, name: str) -> ClusterReso
     secrets = _list_admin_secrets(kube, namespace, name)
     objects += [obj for obj in secrets if names.is_per_revision_secret_or_config_map(obj, name)]
 
-    restore_journal = kube.get("ConfigMap", names.get_restore_journal_config_map_name(name), namespace)
+    restore_journal = kube.get("ConfigMap", get_restore_journal_config_map_name(name), namespace)
     # Keep the journal of an unfinished restore: it is the only record of the previous volumes.
     if restore_journal and not get_backup_id_of_unfinished_restore(restore_journal):
         objects.append({**restore_journal, "kind": "ConfigMap"})

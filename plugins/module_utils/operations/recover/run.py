@@ -42,6 +42,7 @@ from ...k8s.namespaces import is_namespace_terminating
 from ...k8s.objects import get_desired_ordinals
 from ...k8s.quantities import parse_quantity
 from ...records.journal import get_backup_id_of_unfinished_restore
+from ...records.names import get_restore_journal_config_map_name
 from ...render import settings
 from ...render.active_config import has_shard_failover
 from ...render.address_repair import AddressRepair
@@ -274,7 +275,7 @@ def _find_backup_id_of_unfinished_recovery(ctx: ModuleContext) -> str:
     :raises Refused: the unfinished restore uses an ordinary backup, so it is not part of a recovery.
     """
     backup_id = get_backup_id_of_unfinished_restore(
-        ctx.kube.get("ConfigMap", names.get_restore_journal_config_map_name(ctx.name), ctx.namespace)
+        ctx.kube.get("ConfigMap", get_restore_journal_config_map_name(ctx.name), ctx.namespace)
     )
     backups = (
         BackupStore(ctx.kube, ctx.namespace, ctx.name).list_backups_from_configmaps() if backup_id else []

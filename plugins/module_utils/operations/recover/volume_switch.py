@@ -34,7 +34,7 @@ from ...k8s.client import require_statefulset
 from ...k8s.storage.volume_specs import build_reclaim_policy_patch
 from ...k8s.storage.volumes import ClaimRef, get_claim_ref, patch_pv_after_owner_check, reserve_volume_again
 from ...records.annotations import PvcBinding
-from ...records.names import STATEFULSET_LABEL
+from ...records.names import RESTORE_LABEL, STATEFULSET_LABEL, get_restore_journal_config_map_name
 from . import named_volumes, terminating
 
 
@@ -47,16 +47,14 @@ def reserve_kept_volume(ctx: ModuleContext, volume_name: str, pvc_name: str) -> 
     """Let the next PVC of this name bind to the volume, which then no longer counts as replaced."""
     metadata = {
         "annotations": {names.RETAINED_ANNOTATION: None},
-        "labels": {names.RESTORE_LABEL: None, STATEFULSET_LABEL: None},
+        "labels": {RESTORE_LABEL: None, STATEFULSET_LABEL: None},
     }
     reserve_volume_again(ctx.kube, volume_name, ClaimRef(ctx.namespace, pvc_name), ctx.check_mode, metadata)
 
 
 def forget_last_restore(ctx: ModuleContext) -> None:
     """Delete a finished restore's journal, so that a restore of the same backup does not count as done."""
-    if journal := ctx.kube.get(
-        "ConfigMap", names.get_restore_journal_config_map_name(ctx.name), ctx.namespace
-    ):
+    if journal := ctx.kube.get("ConfigMap", get_restore_journal_config_map_name(ctx.name), ctx.namespace):
         ctx.kube.delete(journal)
 
 

@@ -31,6 +31,7 @@ from ...engine.raft_membership import ignore_unfinished_operation_problems
 from ...engine.restart_costs import read_replay_ms
 from ...engine.stepwise import read_step_options
 from ...engine.volumes import data_annotations_act
+from ...records.names import format_pvc_name
 from ...records.state_annotations import PHASE_HELD, PHASE_RELEASED
 from ...server import calls
 from ..destroy import cluster_objects
@@ -356,7 +357,7 @@ def _find_earlier_retained_volumes(
     record = names.read_unfinished_replacement(sts.annotations) if sts else None
     current_volume = member.pvc.volume if member and member.pvc else ""
     template = sts.pvc_template if sts else names.DEFAULT_PVC_TEMPLATE
-    member_pvc_name = names.format_pvc_name(ctx.name, options.ordinal, template)
+    member_pvc_name = format_pvc_name(ctx.name, options.ordinal, template)
     pvc_by_volume = cluster_objects.find_retained_volumes(ctx.kube, ctx.namespace, ctx.name, (template,))
     old_volumes = [
         volume

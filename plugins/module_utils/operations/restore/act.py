@@ -31,6 +31,7 @@ from ...k8s.storage.volume_specs import (
 from ...k8s.storage.volumes import patch_pv_after_owner_check
 from ...records.journal import RestoreJournal
 from ...records.manifest import Manifest
+from ...records.names import get_restore_journal_config_map_name
 from ...render.address_repair import AddressRepair
 from . import client_isolation, manifest_objects, model, objects, unfinished_update
 from .journal import is_member_or_staging_pvc
@@ -363,7 +364,7 @@ class RestoreExecutor:
                 journal, policy, client_access.build_patch_to_unblock_clients(policy, journal.policy)
             )
 
-        temporary_policy = policies.get(names.get_restore_journal_config_map_name(self.planned_journal.name))
+        temporary_policy = policies.get(get_restore_journal_config_map_name(self.planned_journal.name))
         if temporary_policy is not None:
             self.kube.delete({**temporary_policy, "kind": "NetworkPolicy"})
 

@@ -7,12 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ...base.aliases import Object
-from ...cluster.names import (
-    DEFAULT_SCRAPER_PEER,
-    MONITORING_POLICY_SUFFIX,
-    OPENSHIFT_SCRAPER_PEER,
-    get_restore_journal_config_map_name,
-)
+from ...cluster.names import DEFAULT_SCRAPER_PEER, MONITORING_POLICY_SUFFIX, OPENSHIFT_SCRAPER_PEER
 from ...k8s.api_server_peers import (
     ApiServerSource,
     build_api_server_policy_peers,
@@ -21,6 +16,7 @@ from ...k8s.api_server_peers import (
 )
 from ...k8s.selectors import matches_selector
 from ...records.journal import RestoreJournal
+from ...records.names import get_restore_journal_config_map_name
 
 
 def build_temporary_network_policy(

@@ -30,10 +30,10 @@ from ...backups import catalog
 from ...base.aliases import Object
 from ...base.errors import Refused, end_sentence
 from ...cluster.model import Reason
-from ...cluster.names import RETAINED_ANNOTATION, get_restore_journal_config_map_name
+from ...cluster.names import RETAINED_ANNOTATION
 from ...records import formats
 from ...records.journal import JOURNAL_KEY, RestoreJournal, get_journal_text, parse_journal, serialize_journal
-from ...records.names import BACKUP_ID_PATTERN
+from ...records.names import BACKUP_ID_PATTERN, get_restore_journal_config_map_name
 from ...records.signed_manifest import compute_hmac, is_valid_hmac
 
 SIGNATURE_KEY = "journal.hmac"  # the ConfigMap key for the journal's signature

@@ -15,7 +15,6 @@ from ...cluster import broker_outage, evaluation, pvc_holders, views
 from ...cluster import names as cluster_names
 from ...cluster.managed_broker import Broker, find_managed_broker
 from ...cluster.model import Pod, Reason
-from ...cluster.names import RESTORE_LABEL
 from ...cluster.observe import Observer
 from ...cluster.raft import HealthLimits
 from ...cluster.volumes.model import parse_persistent_volume
@@ -26,6 +25,7 @@ from ...k8s.objects import get_owner_uids
 from ...k8s.storage import locations
 from ...records.journal import OriginalPvc, RestoreJournal
 from ...records.manifest import Manifest, Marker
+from ...records.names import RESTORE_LABEL, get_restore_journal_config_map_name
 from ...server.calls import KeyValueClient, read_member_records
 from ...server.profiles import Profile
 from ...server.protocol import MalformedReply
@@ -82,7 +82,7 @@ class RestoreObserver:
         kube = self.kube
         namespace = self.cluster_observer.namespace
         name = self.cluster_observer.name
-        journal_name = cluster_names.get_restore_journal_config_map_name(name)
+        journal_name = get_restore_journal_config_map_name(name)
 
         with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
             journal_future = pool.submit(kube.get, "ConfigMap", journal_name, namespace)
@@ -226,7 +226,7 @@ class RestoreObserver:
         policy = self.raw_objects.network_policies.get(name)
         if policy is not None:
             return POLICY_RESTRICTED if client_access.is_blocking_clients(policy) else POLICY_OPEN
-        if cluster_names.get_restore_journal_config_map_name(name) in self.raw_objects.network_policies:
+        if get_restore_journal_config_map_name(name) in self.raw_objects.network_policies:
             return POLICY_RESTRICTED
         return POLICY_MISSING if journal is not None and journal.policy else POLICY_OPEN
 
@@ -428,7 +428,7 @@ def _list_temporary_objects(labelled_objects: t.Iterable[Object], journal: Resto
 
     The ConfigMap that stores the restore journal is not included.
     """
-    journal_config_map = f"ConfigMap/{cluster_names.get_restore_journal_config_map_name(journal.name)}"
+    journal_config_map = f"ConfigMap/{get_restore_journal_config_map_name(journal.name)}"
     temporary_objects = []
     for obj in labelled_objects:
         metadata = obj["metadata"]

@@ -31,6 +31,7 @@ from ...k8s.openshift import fit_statefulset_to_namespace
 from ...k8s.security import describe_security_context_change
 from ...records.journal import DONE, JOURNAL_KEY, CopyChoice, RestoreJournal
 from ...records.manifest import Manifest
+from ...records.names import get_restore_journal_config_map_name
 from ...records.signed_manifest import SigningKeys
 from ...render import settings
 from ...render.address_repair import AddressRepair
@@ -125,7 +126,7 @@ def _read_journal_and_build_signer(
 
     :raises Refused: the stored journal cannot be trusted.
     """
-    config_map = ctx.kube.get("ConfigMap", names.get_restore_journal_config_map_name(ctx.name), ctx.namespace)
+    config_map = ctx.kube.get("ConfigMap", get_restore_journal_config_map_name(ctx.name), ctx.namespace)
     data = (config_map or {}).get("data") or {}
     journal_text = data.get(JOURNAL_KEY, "")
     accepted_unsigned_text = journal_text if ctx.params["accept_unsigned"] else ""

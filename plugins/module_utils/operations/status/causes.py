@@ -9,13 +9,13 @@ from dataclasses import replace
 
 from ...base.aliases import Object
 from ...base.errors import PcError
-from ...cluster import names
 from ...cluster.advice import adapt_hints_to_cluster
 from ...cluster.model import Health, Observation, Reason
 from ...engine.context import ModuleContext
 from ...engine.manual_scaling import detect_manual_scaling
 from ...k8s.namespaces import is_namespace_terminating
 from ...records.journal import get_backup_id_of_unfinished_restore
+from ...records.names import get_restore_journal_config_map_name
 
 
 def explain_health_problems(
@@ -40,7 +40,7 @@ def explain_health_problems(
 
 
 def _find_unfinished_restore(ctx: ModuleContext) -> Reason | None:
-    journal = ctx.kube.get("ConfigMap", names.get_restore_journal_config_map_name(ctx.name), ctx.namespace)
+    journal = ctx.kube.get("ConfigMap", get_restore_journal_config_map_name(ctx.name), ctx.namespace)
     if backup_id := get_backup_id_of_unfinished_restore(journal):
         return Reason(
             "restore_unfinished",

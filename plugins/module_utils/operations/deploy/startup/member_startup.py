@@ -23,7 +23,6 @@ from ....cluster.names import (
     AUTO_PROFILE,
     DEFAULT_PROFILE,
     DEFAULT_PVC_TEMPLATE,
-    format_pvc_name,
     is_terminating,
     parse_pvc_ordinal,
 )
@@ -31,6 +30,7 @@ from ....cluster.volumes import data_annotations
 from ....engine.context import ModuleContext
 from ....k8s.client import Kube
 from ....k8s.objects import get_true_condition_types
+from ....records.names import format_pvc_name
 from ....render import settings
 from ....render.changes import ObjectChange, iter_changed_paths
 from ....render.settings import ClusterSpec

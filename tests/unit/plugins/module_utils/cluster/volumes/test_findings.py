@@ -15,10 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     Reason,
     VolumeUsage,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
-    format_pvc_name,
-    parse_pvc_ordinal,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import parse_pvc_ordinal
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import (
     build_pvc_bindings_annotation,
 )
@@ -34,6 +31,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.pvc_check import report
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import PvcBinding
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.names import format_pvc_name
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_pvc_check
 from hypothesis import given
 from hypothesis import strategies as st
