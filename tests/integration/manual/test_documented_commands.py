@@ -126,6 +126,7 @@ ORDERED_COMMANDS: list[tuple[str, str]] = [
 # These commands are run too, although the manual does not show them.
 UNDOCUMENTED_COMMANDS = {
     "backup --check",
+    "broker -e pc_broker_action=replace_password",
     "destroy -e @cluster.yml -e pc_confirm=placement-center -e pc_destroy_claims=true",
     "drill -e pc_drill_namespace=robustmq-drill",
     "evidence -e pc_evidence_dest=/var/tmp/evidence",
