@@ -22,8 +22,9 @@ def keep_out(cluster, pod):
     """Leave a pod out of the members' NetworkPolicy, as a plugin does that has not seen the pod yet."""
 
     def set_expressions(expressions):
-        path = "/spec/ingress/0/from/0/podSelector/matchExpressions"
-        patch = json.dumps([{"op": "add", "path": path, "value": expressions}])
+        # A member is admitted both as a peer and as a client.
+        paths = (f"/spec/ingress/0/from/{index}/podSelector/matchExpressions" for index in (0, 1))
+        patch = json.dumps([{"op": "add", "path": path, "value": expressions} for path in paths])
         kubectl("patch", "networkpolicy", NAME, "-n", cluster.namespace, "--type=json", "-p", patch)
 
     set_expressions([{"key": "statefulset.kubernetes.io/pod-name", "operator": "NotIn", "values": [pod]}])
