@@ -41,7 +41,8 @@ BOOTSTRAP_SPEC: dict[str, t.Any] = {
 }
 FIRST_POD_SECONDS = 3.0  # for the controller to create the first pod
 JOIN_STALL_SECONDS = 10.0  # a join that makes no progress for this long was interrupted
-MAX_RESTARTS = 2  # of members that have bootstrapped alone
+MAX_RESTARTS = 5  # of members that have bootstrapped alone; on a busy node, several attempts can be too early
+RESTART_SECONDS = 30  # no restart begins this close to the timeout, so that the error can name the cause
 START_OVER_HINT = (
     "This cluster never finished its first start. To discard its volumes and start again, run the"
     " ``destroy`` playbook with ``pc_destroy_claims=true``, then the ``deploy`` playbook."
@@ -190,9 +191,10 @@ class Bootstrap(LoopOperation[BootstrapState]):
         if sts is None or sts.terminating:
             raise Refused("set_missing", f"StatefulSet {self.ctx.name} was deleted during its first start.")
         target = names.get_bootstrap_replica_count({"metadata": {"annotations": sts.annotations}})
-        may_restart = self._restart_count < MAX_RESTARTS
-        step = bootstrap.decide_next_action(observation, health, target, may_restart) if target else None
         elapsed_seconds = time.monotonic() - self._started_at
+        has_time = elapsed_seconds + RESTART_SECONDS < self.options.step_timeout
+        may_restart = has_time and self._restart_count < MAX_RESTARTS
+        step = bootstrap.decide_next_action(observation, health, target, may_restart) if target else None
         state = BootstrapState(observation, health, step, elapsed_seconds)
         return state._replace(
             is_stuck=self._stuck_timer(state, elapsed_seconds),
