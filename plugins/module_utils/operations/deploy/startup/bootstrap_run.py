@@ -42,7 +42,6 @@ BOOTSTRAP_SPEC: dict[str, t.Any] = {
 FIRST_POD_SECONDS = 3.0  # for the controller to create the first pod
 JOIN_STALL_SECONDS = 10.0  # a join that makes no progress for this long was interrupted
 MAX_RESTARTS = 5  # of members that have bootstrapped alone; on a busy node, several attempts can be too early
-RESTART_SECONDS = 30  # no restart begins this close to the timeout, so that the error can name the cause
 START_OVER_HINT = (
     "This cluster never finished its first start. To discard its volumes and start again, run the"
     " ``destroy`` playbook with ``pc_destroy_claims=true``, then the ``deploy`` playbook."
@@ -149,7 +148,7 @@ class Bootstrap(LoopOperation[BootstrapState]):
             step_timeout=ctx.params["wait_timeout"], stuck_timeout=ctx.params["wait_patience"]
         )
         self._stuck_timer = StuckDetector[BootstrapState](self.options.stuck_timeout, _get_stuck_reason_code)
-        self._restart_count = 0
+        self._states_before_restarts: list[BootstrapState] = []
         self._restart_join_stall_timer()
 
     def _restart_join_stall_timer(self) -> None:
@@ -176,11 +175,18 @@ class Bootstrap(LoopOperation[BootstrapState]):
         outcome = self.run_loop()
         if isinstance(outcome.action, Hold):
             reasons = outcome.action.reasons
-            is_aborted = get_rule(reasons[0].code).control_lost
-            raise (
-                build_stop_error(self.title, reasons) if is_aborted else _build_bootstrap_error(outcome.state)
-            )
+            if get_rule(reasons[0].code).control_lost:
+                raise build_stop_error(self.title, reasons)
+            raise _build_bootstrap_error(self._find_state_with_cause(outcome.state))
         return {}
+
+    def _find_state_with_cause(self, last: BootstrapState) -> BootstrapState:
+        """Return the last state, unless the time ran out while a lone member was starting again."""
+        members = last.observation.members
+        for state in self._states_before_restarts[-1:]:
+            if len(state.observation.members) == len(members) and not (members[-1].raft or last.is_stuck):
+                return state._replace(elapsed_seconds=last.elapsed_seconds)
+        return last
 
     def observe(self, previous: Iteration[BootstrapState] | None) -> BootstrapState:
         """Observe the cluster, and time how long its problems have lasted."""
@@ -192,8 +198,7 @@ class Bootstrap(LoopOperation[BootstrapState]):
             raise Refused("set_missing", f"StatefulSet {self.ctx.name} was deleted during its first start.")
         target = names.get_bootstrap_replica_count({"metadata": {"annotations": sts.annotations}})
         elapsed_seconds = time.monotonic() - self._started_at
-        has_time = elapsed_seconds + RESTART_SECONDS < self.options.step_timeout
-        may_restart = has_time and self._restart_count < MAX_RESTARTS
+        may_restart = len(self._states_before_restarts) < MAX_RESTARTS
         step = bootstrap.decide_next_action(observation, health, target, may_restart) if target else None
         state = BootstrapState(observation, health, step, elapsed_seconds)
         return state._replace(
@@ -225,6 +230,7 @@ class Bootstrap(LoopOperation[BootstrapState]):
         elif isinstance(action, PermitAction):
             change_permit(self.ctx.kube, self.ctx.namespace, action)
         elif isinstance(action, RestartEmpty):
+            self._states_before_restarts.append(state._replace(step=Wait(state.health.reasons[0])))
             self._restart_on_new_volume(action)
         elif isinstance(action, FinishJoin):
             self._finish_interrupted_join(action)
@@ -254,7 +260,6 @@ class Bootstrap(LoopOperation[BootstrapState]):
     def _restart_on_new_volume(self, action: RestartEmpty) -> None:
         kube, namespace = self.ctx.kube, self.ctx.namespace
         self.ctx.log(f"{action.pod.name} reached no peer and has no data; starting it again on a new volume")
-        self._restart_count += 1
         pvc = kube.get(PVC_KIND, action.pvc.name, namespace)
         if pvc and pvc["metadata"]["uid"] == action.pvc.uid:
             delete_pvc_and_its_volume(kube, pvc)
