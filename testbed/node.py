@@ -161,6 +161,8 @@ def configure_kube_proxy(node: Node, kube: Path) -> Daemon:
 def build_firewall_daemon(node: Node, binary: Path) -> Daemon:
     """Return the daemon that enforces NetworkPolicy. It exits immediately if its node is not registered."""
     command = [
+        # A real node's network plugin does not share its processor with the control plane and the playbooks.
+        *("nice", "-n", "-15"),
         str(binary),
         f"--kubeconfig={paths.SYSTEM_KUBECONFIG}",
         f"--hostname-override={node.name}",
