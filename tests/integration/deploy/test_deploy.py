@@ -27,7 +27,7 @@ class LeaderWatch(threading.Thread):
     def __init__(self, cluster: Cluster) -> None:
         super().__init__(daemon=True)
         self.cluster, self.stop_event = cluster, threading.Event()
-        self.addresses: dict[int, str] = {}
+        self.addresses: dict[str, str] = {}
         self.samples, self.double_leaders = 0, list[str]()
 
     def run(self) -> None:
@@ -48,9 +48,10 @@ class LeaderWatch(threading.Thread):
 
     def _refresh_addresses(self) -> None:
         with contextlib.suppress(AssertionError):
-            for ordinal, pod in enumerate(self.cluster.get("pod")["items"]):
-                if "podIP" in pod["status"]:
-                    self.addresses[ordinal] = pod["status"]["podIP"]
+            for pod in self.cluster.get("pod")["items"]:
+                name = pod["metadata"]["name"]  # the network test's empty server leads a cluster of its own
+                if name in PODS and "podIP" in pod["status"]:
+                    self.addresses[name] = pod["status"]["podIP"]
 
 
 @pytest.mark.core
