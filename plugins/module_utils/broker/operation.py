@@ -85,7 +85,7 @@ class BrokerOperation(Operation):
         return self._build_result()
 
     def plan_again_and_carry_out(self) -> None:
-        """List, check and carry out the steps anew, after a write that has changed them."""
+        """List, check and carry out the steps again, after a write that has changed them."""
         self.steps = self.list_steps()
         self.check()
         if show_steps(self.ctx, self.steps):

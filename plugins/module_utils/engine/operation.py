@@ -49,7 +49,7 @@ class Operation(abc.ABC):
     def plan(self) -> Plan:
         """Observe the cluster and work out what is left to do, without writing.
 
-        This is called a second time if another operation may have run since, so it must read everything anew.
+        This runs a second time if another operation may have run since, so it must read everything again.
 
         :raises Refused: no plan can be made for the cluster as it is.
         """

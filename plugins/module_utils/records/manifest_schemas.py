@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Writes a manifest in today's schema, and converts the earlier schemas on reading. Pure.
 
-Schemas 1 to 5 have today's keys, but their number said which keys count:
+Schemas 1 to 5 have today's keys, but their number decides which keys apply:
 
 1. One volume.
 2. The volumes of all members.

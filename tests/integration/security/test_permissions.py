@@ -190,11 +190,11 @@ def test_account_with_the_roles_of_0_6_0_gets_its_result_or_one_error_before_any
     cluster.play_successfully("deploy")
     wait_healthy(cluster)
     create_repository(cluster)
-    check_old_operator_is_told_what_to_apply(cluster, account)
+    check_error_names_the_role_file_to_apply(cluster, account)
     check_old_jobs_still_run(cluster, account)
 
 
-def check_old_operator_is_told_what_to_apply(cluster: Cluster, account: Operator) -> None:
+def check_error_names_the_role_file_to_apply(cluster: Cluster, account: Operator) -> None:
     grant_roles_of_0_6_0(account, "observe.yml", "upgrade.yml")
     limited = {"pc_kubeconfig": account.kubeconfig}
     cluster.play_successfully("status", pc_must_pass=True, **limited)

@@ -80,7 +80,7 @@ def _is_allowed(kube: Kube, permission: Permission) -> bool | None:
 
 
 def _describe_account(kube: Kube) -> str:
-    with contextlib.suppress(Forbidden, InvalidObject):  # Kubernetes tells the name since 1.28
+    with contextlib.suppress(Forbidden, InvalidObject):  # needs Kubernetes 1.28 or newer
         return f'Account "{kube.read_username()}"'
     return "This account"
 
