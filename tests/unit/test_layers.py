@@ -22,11 +22,17 @@ PACKAGE = "ansible_collections.robustmq.placement_center.plugins.module_utils"
 
 # A file imports only from its own package and from those before it.
 PACKAGES = [
-    *("base", "k8s", "server", "records", "cluster", "render"),
+    *("base", "k8s", "server", "agent", "records", "cluster", "render"),
     *("engine", "copies", "backups", "broker", "migrate", "operations"),
 ]
 # Files that do I/O, or import a file that does. Every other file is pure.
 IO_FILES = {
+    "agent.duty",
+    "agent.endpoints",
+    "agent.grpc",
+    "agent.leaders",
+    "agent.main",
+    "agent.supervisor",
     "backups.freshness",
     "backups.listing",
     "backups.methods",
@@ -337,7 +343,7 @@ IMPORTERS = {
     "openshift_client": {"operations.evidence.oc"},
     "cryptography": {"cluster.certificate"},
     "paho": {"engine.clients.mqtt_connection"},
-    "tomllib": {"base.compat"},
+    "tomllib": {"agent.leaders", "base.compat"},
     "urllib3": {"k8s.http.connections", "k8s.http.transport"},
     "websocket": {"k8s.http.port_forward"},
 }
@@ -349,6 +355,8 @@ def name_of(path: pathlib.Path) -> str:
 
 
 FILES = {name_of(path): path for path in sorted(UTILS.rglob("*.py")) if path.name != "__init__.py"}
+
+IO_FILES |= {name for name in FILES if name.startswith("agent.duties.")}
 
 
 @functools.cache

@@ -1,0 +1,135 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The base class of the agent's duties, and what they share."""
+
+from __future__ import annotations
+
+import collections
+import pathlib
+import threading
+import time
+import typing as t
+
+from ..base.redact import format_safe_excerpt
+from .grpc import CallFailed, Endpoint
+from .settings import Settings
+
+T = t.TypeVar("T")
+
+
+class Pod:
+    """The state of the container, which all duties can read."""
+
+    def __init__(self, settings: Settings, command: list[str]) -> None:
+        self.settings = settings
+        self.command = command  # the server's
+        self.server_pid = 0  # 0 until the server has been started
+        self.admitted = threading.Event()  # set when the startup probe passes
+        self.stopping = threading.Event()  # set it to stop the server and the container
+
+    def connect(self, port: int) -> Endpoint:
+        """Return an endpoint for a port of this pod."""
+        return Endpoint(f"127.0.0.1:{port}")
+
+    def is_listening(self, port: int) -> bool:
+        """Return whether a server in this pod has opened a TCP port.
+
+        This asks the kernel, because a connection would wait or fail while the server's accept queue is full.
+        """
+        for table in pathlib.Path("/proc/net").glob("tcp*"):
+            with table.open() as rows:
+                next(rows)
+                for row in rows:
+                    _slot, local, _remote, state, _rest = row.split(maxsplit=4)
+                    if state != "0A":  # the kernel lists the listening sockets first
+                        break
+                    if int(local.rpartition(":")[2], 16) == port:
+                        return True
+        return False
+
+
+class Refusal(Exception):
+    """Ends the container instead of starting the server. Only ``Duty.prepare`` may raise it."""
+
+    def __init__(self, text: str, exit_code: int) -> None:
+        super().__init__(text)
+        self.exit_code = exit_code
+
+
+class Duty:
+    """One thing that the agent does for the server. A subclass overrides the steps that it needs.
+
+    A step that raises an exception or hangs is reported as the duty's problem, and stops nothing else.
+    The agent's port needs no login, so a problem must not quote a client's ID, topic or message.
+    """
+
+    name: t.ClassVar[str]
+    is_guard: t.ClassVar[bool] = False  # if True, the server never starts unless ``prepare`` has returned
+    # A step counts as hung after this time without a call of ``wait`` or ``report_progress``.
+    timeout_seconds: float = 300
+
+    def __init__(self, pod: Pod) -> None:
+        self.pod = pod
+        self.problem = ""  # why the duty does not work; ``status`` shows it
+        self.waiting_for = ""  # the startup probe shows it
+        self.counters: collections.Counter[str] = collections.Counter()  # the metrics show them
+        self.progress_at = time.monotonic()
+
+    def prepare(self) -> None:
+        """Run before the server starts, after the earlier duties' ``prepare``."""
+
+    def admit(self) -> None:
+        """Run after the server has started, and before the startup probe passes."""
+
+    def tick(self) -> float | None:
+        """Run in the duty's own thread while the server runs. Return the seconds until the next run, if any."""
+        return None
+
+    def check_ready(self) -> str:
+        """Return why the readiness probe must fail; empty if it need not."""
+        return ""
+
+    def check_alive(self) -> str:
+        """Return why the liveness probe must fail; empty if it need not."""
+        return ""
+
+    def finish(self) -> None:
+        """Run after the server has exited. ``pod.stopping`` shows whether it was asked to."""
+
+    def log(self, text: str) -> None:
+        """Print a line to the container's log."""
+        print(f"{self.name.replace('-', ' ')}: {text}\n", end="", flush=True)
+
+    def set_problem(self, text: str) -> None:
+        """Record why the duty does not work, or that it works again. A repeated problem is logged once."""
+        text = format_safe_excerpt(text)
+        if text != self.problem:
+            self.log(text or "works again")
+        self.problem = text
+
+    def report_progress(self) -> None:
+        """Show that a long step has not hung."""
+        self.progress_at = time.monotonic()
+
+    def wait(self, cause: str, seconds: float) -> None:
+        """Sleep on purpose. A step that waits in this way never counts as hung."""
+        self.waiting_for = format_safe_excerpt(cause)
+        time.sleep(seconds)
+        self.report_progress()
+
+    def wait_for_port(self, port: int, poll_seconds: float = 0.05) -> None:
+        """Wait until the server has opened a port."""
+        while not self.pod.is_listening(port):
+            self.wait(f"starting: the server has not opened port {port}", poll_seconds)
+
+    def retry(self, attempt: t.Callable[[], T]) -> T:
+        """Repeat a function until none of its calls fails, and return its result."""
+        log_at = time.monotonic() + 1
+        while True:
+            try:
+                return attempt()
+            except CallFailed as error:
+                self.wait(str(error), 0.2)
+                if time.monotonic() > log_at:
+                    self.log(f"waiting: {self.waiting_for}")
+                    log_at = time.monotonic() + 20

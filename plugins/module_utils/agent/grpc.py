@@ -1,0 +1,128 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Calls one server over gRPC-Web or its admin API, with a deadline and a bounded reply."""
+
+from __future__ import annotations
+
+import contextlib
+import http.client
+import time
+import typing as t
+
+from ..server import metrics, protocol
+from ..server.content import RecordStreamDecoder
+from ..server.metrics import RaftGroupView
+from ..server.protocol import GRPC_WEB_HEADERS, GrpcCall
+from .settings import PROFILE
+
+TIMEOUT_SECONDS = 2.0
+LIST_TIMEOUT_SECONDS = 240.0
+MAX_REPLY_BYTES = 4 << 20
+_CHUNK_BYTES = 1 << 16
+
+
+class CallFailed(Exception):
+    """A server did not answer, rejected a call, or sent a reply that cannot be decoded."""
+
+
+class Endpoint:
+    """One port of a server. It keeps its connection open, so each thread needs its own.
+
+    Every method raises CallFailed. No request is sent twice.
+    """
+
+    def __init__(self, address: str) -> None:
+        self.address = address
+        self._connection: http.client.HTTPConnection | None = None
+        self._used_at = 0.0
+
+    def call(self, call: GrpcCall, timeout_seconds: float = TIMEOUT_SECONDS) -> bytes:
+        """Return the message of a successful reply."""
+        with self._request(*call, timeout_seconds) as (status, headers, chunks):
+            body = _join(chunks)
+            protocol.raise_if_call_failed(status, headers, body)
+            return protocol.extract_first_message(body)
+
+    def stream(self, call: GrpcCall, timeout_seconds: float = LIST_TIMEOUT_SECONDS) -> t.Iterator[bytes]:
+        """Yield the records of a list as they arrive. The list is complete only if no error follows."""
+        records: list[bytes] = []
+        decoder = RecordStreamDecoder(records.append)
+        with self._request(*call, timeout_seconds) as (_status, headers, chunks):
+            for chunk in chunks:
+                decoder.feed(chunk)
+                yield from records
+                records.clear()
+            decoder.finish(headers)
+
+    def get(self, path: str, timeout_seconds: float = TIMEOUT_SECONDS) -> bytes:
+        """Return the body of a reply of the admin API."""
+        with self._request(path, None, timeout_seconds) as (status, _headers, chunks):
+            if status != 200:
+                raise ValueError(f"HTTP {status}")
+            return _join(chunks)
+
+    def read_status(self, timeout_seconds: float = TIMEOUT_SECONDS) -> dict[str, RaftGroupView]:
+        """Return a member's raft status, by raft group."""
+        request = PROFILE.raft_status_path, protocol.encode_frame(b"")
+        with self._request(*request, timeout_seconds) as (status, headers, chunks):
+            return metrics.parse_raft_status_reply(PROFILE, status, headers, _join(chunks))
+
+    def read_key(self, key: str) -> str:
+        """Return the value of a raft key; empty if it has none."""
+        reply = self.call(
+            GrpcCall(f"{PROFILE.kv_service}/Get", protocol.encode_kv_get_or_delete_request(key))
+        )
+        try:
+            return protocol.decode_first_string_field(reply) if reply else ""
+        except ValueError as error:
+            raise CallFailed(f"Get at {self.address}: {error}") from error
+
+    def write_key(self, key: str, value: str) -> None:
+        """Store a raft key."""
+        self.call(GrpcCall(f"{PROFILE.kv_service}/Set", protocol.encode_kv_set_request(key, value)))
+
+    def close(self) -> None:
+        """Close the connection. The next call opens another."""
+        if self._connection:
+            self._connection.close()
+        self._connection = None
+
+    @contextlib.contextmanager
+    def _request(
+        self, path: str, body: bytes | None, timeout_seconds: float
+    ) -> t.Iterator[tuple[int, dict[str, str], t.Iterator[bytes]]]:
+        deadline = time.monotonic() + timeout_seconds
+        if time.monotonic() - self._used_at > 1:  # a server that has restarted would fail the call
+            self.close()
+        try:
+            connection = self._connection or http.client.HTTPConnection(self.address, timeout=TIMEOUT_SECONDS)
+            self._connection = None  # it is kept only after a complete reply
+            with contextlib.ExitStack() as on_failure:
+                on_failure.callback(connection.close)
+                if connection.sock is None:
+                    connection.connect()
+                sock = connection.sock
+                sock.settimeout(timeout_seconds)
+                connection.request("GET" if body is None else "POST", path, body, GRPC_WEB_HEADERS)
+                with connection.getresponse() as response:
+
+                    def read_chunk() -> bytes:
+                        if time.monotonic() > deadline:
+                            raise TimeoutError("timed out")
+                        return response.read1(_CHUNK_BYTES)
+
+                    yield response.status, dict(response.headers), iter(read_chunk, b"")
+                on_failure.pop_all()
+        except (OSError, ValueError, http.client.HTTPException) as error:
+            method = path.partition("?")[0].rpartition("/")[2]
+            raise CallFailed(f"{method} at {self.address}: {error}") from error
+        self._connection, self._used_at = connection, time.monotonic()
+
+
+def _join(chunks: t.Iterator[bytes]) -> bytes:
+    body = bytearray()
+    for chunk in chunks:
+        body += chunk
+        if len(body) > MAX_REPLY_BYTES:
+            raise ValueError(f"the reply has more than {MAX_REPLY_BYTES} bytes")
+    return bytes(body)

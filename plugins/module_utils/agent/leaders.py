@@ -1,0 +1,41 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the leader of a raft group."""
+
+from __future__ import annotations
+
+import contextlib
+import pathlib
+import tomllib
+
+from .grpc import CallFailed, Endpoint
+
+METADATA, DATA, OFFSET = "metadata_0", "data_0", "offset_0"
+
+
+class Leaders:
+    """Asks the members for their leaders, beginning with the member that answered last. Not thread-safe."""
+
+    def __init__(self, addresses: list[str]) -> None:
+        self.addresses = addresses
+
+    @classmethod
+    def from_config(cls, config_file: str) -> Leaders:
+        """Ask the members that a server's configuration file lists."""
+        return cls(list(tomllib.loads(pathlib.Path(config_file).read_text("utf-8"))["meta_addrs"].values()))
+
+    def find(self, group: str) -> Endpoint:
+        """Return a leader that has just answered, or raise CallFailed."""
+        for address in self.addresses:
+            with contextlib.suppress(CallFailed, KeyError):
+                member = Endpoint(address)
+                view = member.read_status()[group]
+                if view.leader is None:
+                    continue
+                if view.leader != view.id:  # the member's own Service may have no endpoint yet
+                    member.close()
+                    member = Endpoint(view.nodes[view.leader])
+                    member.read_status()  # followers keep naming a leader that hangs
+                self.addresses = [address, *(each for each in self.addresses if each != address)]
+                return member
+        raise CallFailed(f"no_leader: no leader of raft group {group} answers")

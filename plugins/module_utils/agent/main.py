@@ -1,0 +1,34 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The agent's entry. Its arguments are the settings and the server's command."""
+
+from __future__ import annotations
+
+import importlib
+import json
+import os
+import sys
+
+from . import endpoints
+from .duty import Duty, Pod
+from .settings import Settings
+from .supervisor import Supervisor
+
+
+def create_duty(pod: Pod, name: str) -> Duty:
+    """Create the duty ``some-name``, which is the class ``SomeName`` in ``duties/some_name.py``."""
+    module = importlib.import_module(f".duties.{name.replace('-', '_')}", __package__)
+    duty: Duty = getattr(module, name.title().replace("-", ""))(pod, **pod.settings.options.get(name, {}))
+    return duty
+
+
+def main() -> None:
+    """Run the server with its duties, and exit with the server's status."""
+    pod = Pod(Settings(**json.loads(sys.argv[1])), sys.argv[2:])
+    supervisor = Supervisor(pod, [create_duty(pod, name) for name in pod.settings.duties])
+    endpoints.serve(supervisor)
+    os._exit(supervisor.run())  # a duty's thread may hang
+
+
+if __name__ == "__main__":
+    main()
