@@ -27,6 +27,7 @@ PACKAGES = [
 ]
 # Files that do I/O, or import a file that does. Every other file is pure.
 IO_FILES = {
+    "agent.broker_cache",
     "agent.duty",
     "agent.endpoints",
     "agent.grpc",
