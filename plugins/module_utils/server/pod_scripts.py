@@ -13,8 +13,10 @@ import re
 import typing as t
 
 from ..base.aliases import Object
-from .command import Scripts, split_command
+from .command import _find_scripts, split_command
 from .pod_script_texts import TEXT_BY_FILE
+
+Scripts = dict[str, list[str]]  # a script's name -> its words in the command
 
 SHELL = "/bin/bash"
 # Exits with 0 in an image that can run the scripts. EPOCHSECONDS needs Bash 5.
@@ -66,7 +68,7 @@ def find_probe(container: t.Mapping[str, t.Any], name: str) -> str:
 
 def get_scripts(container: t.Mapping[str, t.Any]) -> Scripts:
     """Return the scripts that precede the server's command."""
-    return split_command(container)[0]
+    return _find_scripts(container)
 
 
 def list_names(container: t.Mapping[str, t.Any]) -> list[str]:

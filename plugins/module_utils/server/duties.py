@@ -1,0 +1,25 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The names of the agent's duties, and the order in which they prepare a server's start."""
+
+from __future__ import annotations
+
+VOLUME_GUARD = "volume-guard"
+LOG_HOLD, ENGINE_ROLE, MEMBER_PROBES = "log-hold", "engine-role", "member-probes"
+FULL_VOLUME, LOST_WRITES = "full-volume", "lost-writes"
+INTERNAL_TOPICS, SUBSCRIPTIONS, CRASHED_SESSIONS = "internal-topics", "subscriptions", "crashed-sessions"
+MESSAGE_RETENTION, TOPIC_REPAIR, BROKER_PROBE = "message-retention", "topic-repair", "broker-probe"
+
+# The guard comes first, because later duties write to the volume.
+MEMBER_DUTIES = (VOLUME_GUARD, LOG_HOLD, ENGINE_ROLE, MEMBER_PROBES)
+BROKER_DUTIES = (
+    VOLUME_GUARD,
+    FULL_VOLUME,
+    LOST_WRITES,
+    INTERNAL_TOPICS,
+    SUBSCRIPTIONS,
+    CRASHED_SESSIONS,
+    MESSAGE_RETENTION,
+    TOPIC_REPAIR,
+    BROKER_PROBE,
+)
