@@ -31,6 +31,7 @@ IO_FILES = {
     "agent.duty",
     "agent.endpoints",
     "agent.grpc",
+    "agent.install",
     "agent.leaders",
     "agent.main",
     "agent.supervisor",
@@ -328,11 +329,11 @@ PURE_IMPORTS = {
     "urllib.parse",
     "zlib",
 }
-# ``compat`` is pure, except that it inspects the running Python.
-PYTHON_INSPECTION = (
-    "base.compat",
-    {"ansible.module_utils.basic", "importlib.util", "os", "sys", "sysconfig", "tomllib"},
-)
+# These files are pure, except that they inspect the running Python or read the collection's own code.
+PYTHON_INSPECTION = {
+    "base.compat": {"ansible.module_utils.basic", "importlib.util", "os", "sys", "sysconfig", "tomllib"},
+    "render.agent_code": {"ast", "pkgutil", "tokenize"},
+}
 # The only files that may import each of these.
 IMPORTERS = {
     "ansible.module_utils.basic": {"base.compat", "engine.module"},
@@ -420,9 +421,7 @@ def test_module_utils_file_outside_the_io_allowlist_imports_nothing_that_does_io
         if other.startswith(":"):
             assert other[1:] not in IO_FILES, f"{name} imports {other[1:]}, which does I/O"
         else:
-            assert other in PURE_IMPORTS or (
-                name == PYTHON_INSPECTION[0] and other in PYTHON_INSPECTION[1]
-            ), f"{name} imports {other}"
+            assert other in PURE_IMPORTS | PYTHON_INSPECTION.get(name, set()), f"{name} imports {other}"
 
 
 @pytest.mark.parametrize("name", sorted(IO_FILES))

@@ -1,0 +1,126 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Adds the agent to a pod spec, and removes it. Pure.
+
+The agent's code is part of the pod template. A rollback or a restore therefore brings the matching agent, and
+an account that may only edit ConfigMaps cannot run code in the pod.
+"""
+
+from __future__ import annotations
+
+import copy
+
+from ..agent.settings import Settings
+from ..base.aliases import Object
+from ..server.command import has_agent, list_duties, split_command
+from . import agent_code
+
+DEFAULT_PYTHON_IMAGE = "docker.io/library/python:3.13.16-slim-trixie"
+NAME = "agent"  # of the init container, the volume and the port
+FOLDER = "/placement-center-agent"
+# Only arguments configure the loader and Python, because the server would inherit environment variables.
+PYTHON_COMMAND = (f"{FOLDER}/ld.so", "--library-path", f"{FOLDER}/lib", f"{FOLDER}/python", "-I", "-Xutf8")
+_COMMAND = (*PYTHON_COMMAND, "-m", "placement_center.agent.main")
+_DIGEST_VARIABLE = "AGENT_DIGEST"
+
+
+def add_agent(
+    spec: Object,
+    server: Object,
+    settings: Settings,
+    python_image: str | None = None,
+    running_spec: Object | None = None,
+    keeps_code: bool = False,
+) -> None:
+    """Make the agent start the server, or update the agent. Set the server's other fields first.
+
+    :param server: the server's container in ``spec``.
+    :param python_image: None keeps the image of ``running_spec``, or else selects the default.
+    :param running_spec: the pod spec in the cluster. Its packed code is reused if the sources are the same.
+    :param keeps_code: reuse that code even if it is another release's. It must contain the duties.
+    """
+    running = find_init_container(running_spec or spec)
+    digest = agent_code.compute_digest(settings.duties)
+    if running and (keeps_code or get_code_digest(running_spec or spec) == digest):
+        code = {key: copy.deepcopy(running[key]) for key in ("command", "env")}
+    else:
+        code = _build_code_fields(settings, digest)
+    mount = {"name": NAME, "mountPath": FOLDER}
+    init_container = {
+        "name": NAME,
+        "image": python_image or get_python_image(running_spec or spec) or DEFAULT_PYTHON_IMAGE,
+        "imagePullPolicy": "IfNotPresent",
+        "terminationMessagePolicy": "FallbackToLogsOnError",
+        "volumeMounts": [mount],
+    }
+    _put_item(spec, "initContainers", init_container | code)
+    _put_item(spec, "volumes", {"name": NAME, "emptyDir": {}})
+    _put_item(server, "volumeMounts", mount | {"readOnly": True})
+    _put_item(server, "ports", {"name": NAME, "containerPort": settings.port, "protocol": "TCP"})
+    server["command"] = [*_COMMAND, settings.format(), *split_command(server)[1]]
+    match_server(spec, server)
+
+
+def match_server(spec: Object, server: Object) -> None:
+    """Give the agent's init container, if there is one, the server's resources and security context.
+
+    The pod then has the same requests, limits and QoS class as without the agent, and whatever admits the
+    server's container also admits the init container.
+    """
+    if init_container := find_init_container(spec):
+        for key in ("resources", "securityContext"):
+            init_container.pop(key, None)
+            if key in server:
+                init_container[key] = copy.deepcopy(server[key])
+
+
+def remove_agent(spec: Object, server: Object) -> None:
+    """Undo ``add_agent``. The caller replaces the probes that ask the agent."""
+    if has_agent(server):
+        server["command"] = split_command(server)[1]
+        for owner, keys in ((spec, ("initContainers", "volumes")), (server, ("volumeMounts", "ports"))):
+            for key in keys:
+                if remaining := [each for each in owner.pop(key, ()) if each.get("name") != NAME]:
+                    owner[key] = remaining
+
+
+def has_current_agent(spec: Object, server: Object) -> bool:
+    """Return whether a pod spec has an agent with the code of this release of the collection."""
+    try:
+        return get_code_digest(spec) == agent_code.compute_digest(list_duties(server))
+    except OSError:  # this release does not have one of the duties
+        return False
+
+
+def find_init_container(spec: Object) -> Object:
+    """Return the init container that installs the agent; empty if there is none."""
+    return next((each for each in spec.get("initContainers") or () if each["name"] == NAME), {})
+
+
+def get_python_image(spec: Object) -> str:
+    """Return the image from which a pod's agent takes Python; empty if the pod has no agent."""
+    return str(find_init_container(spec).get("image", ""))
+
+
+def get_code_digest(spec: Object) -> str:
+    """Return what identifies the code of a pod's agent; empty if the pod has no agent."""
+    values = {each["name"]: each.get("value") for each in find_init_container(spec).get("env") or ()}
+    return values.get(_DIGEST_VARIABLE) or ""
+
+
+def _build_code_fields(settings: Settings, digest: str) -> Object:
+    return {
+        "command": ["python3", "-I", "-S", "-OO", "-c", agent_code.UNPACK_PROGRAM, FOLDER],
+        "env": [
+            {"name": _DIGEST_VARIABLE, "value": digest},
+            {"name": agent_code.CODE_VARIABLE, "value": agent_code.pack(frozenset(settings.duties))},
+        ],
+    }
+
+
+def _put_item(owner: Object, key: str, item: Object) -> None:
+    """Update the agent's item of a list, or append it. The item keeps its place and its other fields."""
+    items = list(owner.get(key) or ())
+    index = next((index for index, each in enumerate(items) if each.get("name") == NAME), len(items))
+    items[index : index + 1] = [(items[index] if index < len(items) else {}) | item]
+    owner[key] = items
