@@ -41,16 +41,8 @@ WAIT_SPEC: dict[str, t.Any] = {
     "progress_file": {"type": "path"},
 }
 
-
-class OperationState(t.Protocol):
-    """An immutable state: the latest observation, plus the history carried over from earlier iterations."""
-
-    @property
-    def at(self) -> float | None:
-        """Unix time of the observation."""
-
-
-S = t.TypeVar("S", bound=OperationState)
+# An immutable state: the latest observation, plus the history carried over from earlier iterations.
+S = t.TypeVar("S")
 
 
 class Iteration(t.NamedTuple, t.Generic[S]):
@@ -123,13 +115,13 @@ class LoopOperation(Operation, t.Generic[S]):
             self.changed |= bool(error.partial_result.get("changed"))
             for key in self.final_keys:
                 self.result.pop(key, None)
-            self._write_receipt(Ending("failed", str(error), error.reason), started_at, self.ctx.kube.now())
+            self._write_receipt(Ending("failed", str(error), error.reason), started_at)
             error.partial_result = {**self.result, **error.partial_result, "changed": self.changed}
             raise
 
         is_stopped = isinstance(outcome.action, Hold)
         ending = self.describe_stop(outcome.action) if is_stopped else self.describe_end(outcome)
-        self._write_receipt(ending, started_at, outcome.state.at or self.ctx.kube.now())
+        self._write_receipt(ending, started_at)
         status = {"changed": self.changed, "state": ending.state}
         try:
             if ending.error:
@@ -237,14 +229,14 @@ class LoopOperation(Operation, t.Generic[S]):
     def follow_up(self, outcome: LoopResult[S]) -> None:
         """Run extra steps after a success, when the receipt is written and the run still has the Lease."""
 
-    def _write_receipt(self, ending: Ending, started_at: float, ended_at: float) -> None:
+    def _write_receipt(self, ending: Ending, started_at: float) -> None:
         """Write the receipt and an Event, if needed. A failed write is a warning, and hides no error."""
         ctx, is_needed = self.ctx, self.needs_receipt(ending)
         if is_needed:
             self.broker_figures = self.write_watch.finish()
         self.result |= self.write_watch.build_result()
         if is_needed:
-            receipt = self.build_receipt(ending, started_at, ended_at)
+            receipt = self.build_receipt(ending, started_at, ctx.kube.now())
             path, concerns = receipts_and_events.save_receipt(ctx.kube, receipt, ctx.params["receipt_dest"])
             self.result["receipt_path"] = path
             self.add_concerns([*concerns, *_write_event(ctx, ending)])

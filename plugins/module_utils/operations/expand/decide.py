@@ -68,11 +68,6 @@ class ExpandState:
     health: Health
     history: ExpandHistory = ExpandHistory()
 
-    @property
-    def at(self) -> float | None:
-        """Unix time of the observation."""
-        return self.history.observed_at
-
 
 @dataclass(frozen=True)
 class RequestResize:

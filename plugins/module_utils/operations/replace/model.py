@@ -75,11 +75,6 @@ class ReplaceState:
         return record.seeds - (self.history.initial_seed_count or 0) >= MAX_SEEDS_PER_RUN
 
     @property
-    def at(self) -> float | None:
-        """Unix time of the observation."""
-        return self.history.stability.observed_at
-
-    @property
     def stall(self) -> model.StallTracker:
         """The time and the number of writes since the replacement last made progress."""
         return self.history.stability.stall

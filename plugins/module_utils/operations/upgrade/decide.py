@@ -84,11 +84,6 @@ class UpgradeState:
     pod_obstacles: t.Mapping[int, Reason] = field(default_factory=dict)
     obstructed_seconds: float = 0.0  # how long there have been such obstacles without interruption
 
-    @property
-    def at(self) -> float | None:
-        """Unix time of the observation."""
-        return self.stability.observed_at
-
 
 @dataclass(frozen=True)
 class ReplacePod:

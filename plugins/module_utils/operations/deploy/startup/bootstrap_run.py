@@ -107,11 +107,6 @@ class BootstrapState(t.NamedTuple):
     is_stuck: bool = False  # a problem that rarely resolves by itself has lasted for the stuck timeout
     is_join_stalled: bool = False
 
-    @property
-    def at(self) -> float:
-        """Unix time of the observation."""
-        return self.observation.timestamp
-
 
 def permit_first_start(ctx: ModuleContext) -> None:
     """Give a new cluster's first pod its permit now, so that the pod need not wait for ``Bootstrap``."""
