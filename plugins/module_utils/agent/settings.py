@@ -24,7 +24,7 @@ class Settings(t.NamedTuple):
     memory_dir: str = "/dev/shm"
     port: int = PORT
     grpc_port: int = PROFILE.grpc_port
-    http_port: int = PROFILE.http_port
+    http_port: int = PROFILE.http_port or 0
     mqtt_port: int = 1883
     options: t.Mapping[str, t.Mapping[str, t.Any]] = {}  # a duty's name -> the arguments of its class
 
