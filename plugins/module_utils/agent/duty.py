@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import collections
+import contextlib
 import pathlib
 import threading
 import time
@@ -73,7 +74,7 @@ class Duty:
         self.problem = ""  # why the duty does not work; ``status`` shows it
         self.waiting_for = ""  # the startup probe shows it
         self.counters: collections.Counter[str] = collections.Counter()  # the metrics show them
-        self.progress_at = time.monotonic()
+        self.progress_at_by_thread: dict[int, float] = {}  # of each step that has not returned
 
     def prepare(self) -> None:
         """Run before the server starts, after the earlier duties' ``prepare``."""
@@ -98,7 +99,8 @@ class Duty:
 
     def log(self, text: str) -> None:
         """Print a line to the container's log."""
-        print(f"{self.name.replace('-', ' ')}: {text}\n", end="", flush=True)
+        with contextlib.suppress(OSError):  # such as a full disk on the node
+            print(f"{self.name.replace('-', ' ')}: {text}\n", end="", flush=True)
 
     def set_problem(self, text: str) -> None:
         """Record why the duty does not work, or that it works again. A repeated problem is logged once."""
@@ -108,8 +110,10 @@ class Duty:
         self.problem = text
 
     def report_progress(self) -> None:
-        """Show that a long step has not hung."""
-        self.progress_at = time.monotonic()
+        """Show that a long step has not hung. A thread that the duty has started reports for all steps."""
+        steps, thread = self.progress_at_by_thread, threading.get_ident()
+        for each in [thread] if thread in steps else list(steps):
+            steps[each] = time.monotonic()
 
     def wait(self, cause: str, seconds: float) -> None:
         """Sleep on purpose. A step that waits in this way never counts as hung."""

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import http.client
+import re
 import time
 import typing as t
 
@@ -14,6 +15,7 @@ from ..server.content import RecordStreamDecoder
 from ..server.metrics import RaftGroupView
 from ..server.protocol import GRPC_WEB_HEADERS, GrpcCall
 from .settings import PROFILE
+from .sockets import DeadlineSocket, open_socket
 
 TIMEOUT_SECONDS = 2.0
 LIST_TIMEOUT_SECONDS = 240.0
@@ -22,7 +24,18 @@ _CHUNK_BYTES = 1 << 16
 
 
 class CallFailed(Exception):
-    """A server did not answer, rejected a call, or sent a reply that cannot be decoded."""
+    """A server did not answer, rejected a call, or sent a reply that cannot be decoded.
+
+    The message quotes nothing from the reply. ``detail`` does, so it can contain a client's text.
+    """
+
+    def __init__(self, text: str, detail: str = "") -> None:
+        super().__init__(text)
+        self.detail = detail
+
+
+class NoAnswer(CallFailed):
+    """A server did not accept the connection, closed it, or did not finish its reply in time."""
 
 
 class Endpoint:
@@ -35,6 +48,9 @@ class Endpoint:
         self.address = address
         self._connection: http.client.HTTPConnection | None = None
         self._used_at = 0.0
+
+    def __del__(self) -> None:
+        self.close()
 
     def call(self, call: GrpcCall, timeout_seconds: float = TIMEOUT_SECONDS) -> bytes:
         """Return the message of a successful reply."""
@@ -58,7 +74,7 @@ class Endpoint:
         """Return the body of a reply of the admin API."""
         with self._request(path, None, timeout_seconds) as (status, _headers, chunks):
             if status != 200:
-                raise ValueError(f"HTTP {status}")
+                raise ValueError(f"The server answered with HTTP {status}.")
             return _join(chunks)
 
     def read_status(self, timeout_seconds: float = TIMEOUT_SECONDS) -> dict[str, RaftGroupView]:
@@ -75,7 +91,7 @@ class Endpoint:
         try:
             return protocol.decode_first_string_field(reply) if reply else ""
         except ValueError as error:
-            raise CallFailed(f"Get at {self.address}: {error}") from error
+            raise self._explain("Get", error) from error
 
     def write_key(self, key: str, value: str) -> None:
         """Store a raft key."""
@@ -95,28 +111,28 @@ class Endpoint:
         if time.monotonic() - self._used_at > 1:  # a server that has restarted would fail the call
             self.close()
         try:
-            connection = self._connection or http.client.HTTPConnection(self.address, timeout=TIMEOUT_SECONDS)
+            connection = self._connection or http.client.HTTPConnection(self.address)
             self._connection = None  # it is kept only after a complete reply
             with contextlib.ExitStack() as on_failure:
                 on_failure.callback(connection.close)
                 if connection.sock is None:
-                    connection.connect()
-                sock = connection.sock
-                sock.settimeout(timeout_seconds)
+                    connection.sock = open_socket(connection.host, connection.port, TIMEOUT_SECONDS)
+                t.cast(DeadlineSocket, connection.sock).deadline = deadline
                 connection.request("GET" if body is None else "POST", path, body, GRPC_WEB_HEADERS)
                 with connection.getresponse() as response:
-
-                    def read_chunk() -> bytes:
-                        if time.monotonic() > deadline:
-                            raise TimeoutError("timed out")
-                        return response.read1(_CHUNK_BYTES)
-
-                    yield response.status, dict(response.headers), iter(read_chunk, b"")
+                    chunks = iter(lambda: response.read1(_CHUNK_BYTES), b"")
+                    yield response.status, dict(response.headers), chunks
                 on_failure.pop_all()
         except (OSError, ValueError, http.client.HTTPException) as error:
-            method = path.partition("?")[0].rpartition("/")[2]
-            raise CallFailed(f"{method} at {self.address}: {error}") from error
+            raise self._explain(path.partition("?")[0].rpartition("/")[2], error) from error
         self._connection, self._used_at = connection, time.monotonic()
+
+    def _explain(self, method: str, error: Exception) -> CallFailed:
+        if isinstance(error, OSError):
+            return NoAnswer(f"{method} at {self.address}: {error}")
+        status = re.match(r"The \w+ (answered with (HTTP|grpc-status) \d+)", str(error))
+        cause = f"the server {status[1]}" if status else "the reply is incomplete, too long or malformed"
+        return CallFailed(f"{method} at {self.address}: {cause}", str(error))
 
 
 def _join(chunks: t.Iterator[bytes]) -> bytes:

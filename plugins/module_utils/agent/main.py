@@ -9,24 +9,38 @@ import json
 import os
 import sys
 
-from . import endpoints
 from .duty import Duty, Pod
+from .endpoints import Port
 from .settings import Settings
-from .supervisor import Supervisor
+from .supervisor import Supervisor, start_thread
 
 
 def create_duty(pod: Pod, name: str) -> Duty:
-    """Create the duty ``some-name``, which is the class ``SomeName`` in ``duties/some_name.py``."""
+    """Create the duty ``some-name``, which is the class ``SomeName`` in ``duties/some_name.py``.
+
+    If the class raises an error, return a duty whose only step fails with that error.
+    """
     module = importlib.import_module(f".duties.{name.replace('-', '_')}", __package__)
-    duty: Duty = getattr(module, name.title().replace("-", ""))(pod, **pod.settings.options.get(name, {}))
-    return duty
+    kind: type[Duty] = getattr(module, name.title().replace("-", ""))
+    try:
+        return kind(pod, **pod.settings.options.get(name, {}))
+    except Exception as error:
+        failure = error
+
+    class Unusable(Duty):
+        name, is_guard = kind.name, kind.is_guard
+
+        def prepare(self) -> None:
+            raise failure
+
+    return Unusable(pod)
 
 
 def main() -> None:
     """Run the server with its duties, and exit with the server's status."""
     pod = Pod(Settings(**json.loads(sys.argv[1])), sys.argv[2:])
     supervisor = Supervisor(pod, [create_duty(pod, name) for name in pod.settings.duties])
-    endpoints.serve(supervisor)
+    start_thread(Port(supervisor).serve)
     os._exit(supervisor.run())  # a duty's thread may hang
 
 

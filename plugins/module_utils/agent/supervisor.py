@@ -17,7 +17,16 @@ from .grpc import CallFailed
 RETRY_SECONDS = 2.0  # after a step that has failed
 # Elections and restarts fail calls for a short time, which is no problem of a duty.
 TOLERATED_FAILURE_SECONDS = 30.0
-GUARD_FAILED_EXIT_CODE = 70
+# The timeout of the steps for which the kubelet waits: the probes' checks, and ``finish``.
+SHORT_TIMEOUT_SECONDS = 18.0
+GUARD_FAILED_EXIT_CODE, CANNOT_START_EXIT_CODE = 70, 127
+STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)  # an image can name either as its stop signal
+
+StepName = t.Literal["prepare", "admit", "tick", "check_ready", "check_alive", "finish"]
+
+
+class Hung(Exception):
+    """A step has made no progress for its timeout."""
 
 
 class Supervisor:
@@ -26,50 +35,71 @@ class Supervisor:
     def __init__(self, pod: Pod, duties: list[Duty]) -> None:
         self.pod, self.duties = pod, duties
         self.starting: Duty | None = None  # the duty for which the start waits
-        self._running: list[Duty] = []  # has an entry for each step that has not returned
+        self._threads: dict[tuple[Duty, StepName], int] = {}  # of the steps that have not returned
+        self._failures: dict[tuple[Duty, StepName], str] = {}  # of the steps whose last run has failed
+        self._objections: dict[tuple[Duty, StepName], str] = {}
 
     def run(self) -> int:
         """Return the container's exit code. Call this from the main thread."""
-        # Until the server runs, there is nothing to stop gracefully.
-        signal.signal(signal.SIGTERM, lambda *_arguments: os._exit(128 + signal.SIGTERM))
+        for number in STOP_SIGNALS:  # until the server runs, there is nothing to stop gracefully
+            signal.signal(number, lambda received, _frame: os._exit(128 + received))
         for duty in self.duties:
             self.starting = duty
-            error = self._run_step(duty, duty.prepare)
+            error = self._await_step(duty, "prepare")
             if isinstance(error, Refusal):
                 return error.exit_code
             if error and duty.is_guard:
                 return GUARD_FAILED_EXIT_CODE
         self.starting = None
 
-        signal.signal(signal.SIGTERM, lambda *_arguments: self.pod.stopping.set())
-        command = self.pod.command
-        self.pod.server_pid = os.posix_spawnp(
-            command[0], command, os.environ, setsigdef=signal.valid_signals()
-        )
+        for number in STOP_SIGNALS:
+            signal.signal(number, lambda *_arguments: self.pod.stopping.set())
+        code = self._run_server()
+        for duty in self.duties:
+            self._await_step(duty, "finish")
+        return code
+
+    def explain_problem(self, duty: Duty) -> str:
+        """Return why a duty does not work; empty if it does."""
+        hangs = (self._explain_hang(duty, name) for name in t.get_args(StepName))
+        return next(filter(None, hangs), duty.problem)
+
+    def ask(self, check: t.Literal["check_ready", "check_alive"]) -> str:
+        """Return the first duty's objection to a probe. Only one thread at a time may run each check.
+
+        A check that fails has no objection. A check that hangs makes the pod unready, but never restarts it.
+        """
+        for duty in self.duties:
+            result = self._await_step(duty, check)
+            if isinstance(result, Hung) and check == "check_ready":
+                result = f"{duty.name}: {result}"
+            objection = result if isinstance(result, str) else ""
+            if objection != self._objections.get((duty, check), ""):  # the kubelet's Event has no body
+                probe = "readiness" if check == "check_ready" else "liveness"
+                duty.log(f"the {probe} probe " + (f"fails: {objection}" if objection else "passes again"))
+                self._objections[duty, check] = objection
+            if objection:
+                return objection
+        return ""
+
+    def _run_server(self) -> int:
+        command, statuses = self.pod.command, []
+        try:
+            pid = os.posix_spawnp(command[0], command, os.environ, setsigdef=signal.valid_signals())
+        except OSError as error:
+            print(f"agent: cannot start the server: {error}", flush=True)
+            return CANNOT_START_EXIT_CODE
+        self.pod.server_pid = pid
+        server = start_thread(lambda: statuses.append(os.waitpid(pid, 0)[1]))
         start_thread(self._stop_on_request)
         start_thread(self._admit)
         for duty in self.duties:
             start_thread(self._tick, duty)
-        code = os.waitstatus_to_exitcode(os.waitpid(self.pod.server_pid, 0)[1])
-        for duty in self.duties:
-            self._run_step(duty, duty.finish)
+        # A signal can reach any thread, and Python runs its handler only when the main thread wakes up.
+        while server.is_alive():
+            server.join(1)
+        code = os.waitstatus_to_exitcode(statuses[0])
         return 128 - code if code < 0 else code
-
-    def explain_problem(self, duty: Duty) -> str:
-        """Return why a duty does not work; empty if it does."""
-        seconds = time.monotonic() - duty.progress_at
-        is_hung = duty in self._running and seconds > duty.timeout_seconds
-        return f"it has made no progress for {seconds:.0f} s" if is_hung else duty.problem
-
-    def ask(self, check: t.Callable[[Duty], str]) -> str:
-        """Return the first duty's objection to a probe. A check that fails has none."""
-        for duty in self.duties:
-            try:
-                if objection := check(duty):
-                    return objection
-            except Exception as error:
-                duty.set_problem(_describe(error))
-        return ""
 
     def _stop_on_request(self) -> None:
         self.pod.stopping.wait()
@@ -79,61 +109,76 @@ class Supervisor:
     def _admit(self) -> None:
         for duty in self.duties:
             self.starting = duty
-            self._run_step(duty, duty.admit)
+            self._await_step(duty, "admit")
         self.starting = None
         self.pod.admitted.set()
 
-    def _run_step(self, duty: Duty, step: t.Callable[[], None]) -> Exception | None:
-        """Wait until a step has returned, failed or hung, and return the cause unless it has returned."""
-        errors: list[Exception] = []
+    def _tick(self, duty: Duty) -> None:
+        failing_since = None
+        while True:
+            started_at = time.monotonic()
+            result = self._run_step(duty, "tick")
+            if isinstance(result, Exception):
+                failing_since = failing_since or started_at
+                is_brief = time.monotonic() - failing_since < TOLERATED_FAILURE_SECONDS
+                if not (is_brief and isinstance(result, CallFailed)):
+                    self._record_outcome(duty, "tick", result)
+                result = RETRY_SECONDS
+            else:
+                failing_since = None
+                self._record_outcome(duty, "tick", result)
+            if result is None:
+                return
+            time.sleep(max(0, result))
+
+    def _await_step(self, duty: Duty, name: StepName) -> object:
+        """Wait until a step has returned, failed or hung, and return its result or the error."""
+        if getattr(type(duty), name) is getattr(Duty, name):
+            return None
+        if (duty, name) in self._threads:  # the last run still hangs
+            return Hung(self._explain_hang(duty, name))
+        results = []
 
         def run() -> None:
-            try:
-                with self._watch(duty):
-                    step()
-            except Exception as error:
-                errors.append(error)
+            results.append(self._run_step(duty, name))
+            self._record_outcome(duty, name, results[0])
 
-        duty.report_progress()
         thread = start_thread(run)
-        while thread.is_alive() and not errors:
+        while thread.is_alive():
             thread.join(min(1, duty.timeout_seconds))
-            if time.monotonic() - duty.progress_at > duty.timeout_seconds and not duty.is_guard:
-                errors.append(TimeoutError(f"it has made no progress for {duty.timeout_seconds:.0f} s"))
-        duty.waiting_for = ""
-        if errors:
-            duty.set_problem(_describe(errors[0]))
-        return errors[0] if errors else None
+            if (hang := self._explain_hang(duty, name)) and not (duty.is_guard and name == "prepare"):
+                duty.log(hang)
+                return Hung(hang)
+        if name in ("prepare", "admit"):
+            duty.waiting_for = ""
+        return results[0]
 
-    def _tick(self, duty: Duty) -> None:
-        seconds: float | None = 0
-        worked_at, problem = time.monotonic(), ""
-        while seconds is not None:
-            time.sleep(seconds)
-            try:
-                with self._watch(duty):
-                    seconds = duty.tick()
-            except Exception as error:
-                if (
-                    not isinstance(error, CallFailed)
-                    or duty.progress_at - worked_at > TOLERATED_FAILURE_SECONDS
-                ):
-                    duty.set_problem(_describe(error))
-                    problem = duty.problem
-                seconds = RETRY_SECONDS
-                continue
-            if problem and duty.problem == problem:
-                duty.set_problem("")
-            worked_at, problem = time.monotonic() + (seconds or 0), ""
-
-    @contextlib.contextmanager
-    def _watch(self, duty: Duty) -> t.Iterator[None]:
-        duty.report_progress()
-        self._running.append(duty)
+    def _run_step(self, duty: Duty, name: StepName) -> t.Any:
+        """Run a step in this thread, and return its result or its error."""
+        thread = threading.get_ident()
+        duty.progress_at_by_thread[thread] = time.monotonic()
+        self._threads[duty, name] = thread
         try:
-            yield
+            return getattr(duty, name)()
+        except Exception as error:
+            return error
         finally:
-            self._running.remove(duty)
+            del self._threads[duty, name], duty.progress_at_by_thread[thread]
+
+    def _record_outcome(self, duty: Duty, name: StepName, result: object) -> None:
+        """Make a step's error the duty's problem, until the same step succeeds."""
+        if isinstance(result, Exception):
+            duty.set_problem(describe_error(result))
+            self._failures[duty, name] = duty.problem
+        elif self._failures.pop((duty, name), None) == duty.problem:
+            duty.set_problem("")
+
+    def _explain_hang(self, duty: Duty, name: StepName) -> str:
+        now, timeout_seconds = time.monotonic(), duty.timeout_seconds
+        if name in ("check_ready", "check_alive", "finish"):
+            timeout_seconds = min(timeout_seconds, SHORT_TIMEOUT_SECONDS)
+        seconds = now - duty.progress_at_by_thread.get(self._threads.get((duty, name), 0), now)
+        return f"it has made no progress for {seconds:.0f} s" if seconds > timeout_seconds else ""
 
 
 def start_thread(function: t.Callable[..., object], *arguments: object) -> threading.Thread:
@@ -143,7 +188,7 @@ def start_thread(function: t.Callable[..., object], *arguments: object) -> threa
     return thread
 
 
-def _describe(error: Exception) -> str:
+def describe_error(error: Exception) -> str:
     """Return an error's text, but only the type and place of an unexpected one, which may quote a client."""
     if isinstance(error, CallFailed | Refusal | OSError):
         return str(error)

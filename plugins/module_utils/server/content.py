@@ -38,6 +38,7 @@ HashCounts: t.TypeAlias = "Counter[int]"  # hash -> how many records have it
 
 FRAME_HEADER_BYTES = 5  # one flag byte and four bytes for the frame's length
 MAX_RECORD_BYTES = 1 << 24  # a metadata server has no larger records
+MAX_TRAILER_BYTES = 1 << 20
 HASH_BUCKET_COUNT = 16  # lists are compared one bucket at a time, which needs a sixteenth of the memory
 RECORDS_PER_COMPARISON_BLOCK = 256  # records that are skipped at once while two lists are equal
 _EMPTY_HASHER = blake2b(digest_size=8)  # copying a hasher is faster than creating one
@@ -114,6 +115,8 @@ class RecordStreamDecoder:
                 )
             self._frame_bytes_left = size
             return payload_start
+        if size > MAX_TRAILER_BYTES:
+            raise MalformedReply(f"The member's reply has gRPC trailers that are too large: {size} bytes.")
         if len(buffer) < payload_start + size:
             return offset
         self._trailers = buffer[offset : payload_start + size]

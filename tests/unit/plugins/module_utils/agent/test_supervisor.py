@@ -1,0 +1,183 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The agent as a process: its server's life, and duties that fail or hang."""
+
+import os
+import signal
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from tests.integration.support.eventually import wait_until
+
+from .agent_process import AgentProcess
+
+SERVER = ("sh", "-c", "trap 'echo asked to stop; exit 5' TERM; echo serving; sleep 600 & wait")
+WITNESS = """
+supervisor.RETRY_SECONDS = 0.02
+class Witness(Duty):
+    def tick(self):
+        self.counters["ticks"] += 1
+        return 0.02
+    def finish(self):
+        self.log(f"finished, stopping={self.pod.stopping.is_set()}")
+"""
+FAULTS = {"raises": "raise KeyError('client-secret')", "hangs": "time.sleep(600)"}
+
+
+def define_faulty(step, fault, is_guard=False):
+    return f"""{WITNESS}
+class Faulty(Duty):
+    timeout_seconds, is_guard = 0.2, {is_guard}
+    def {step}(self, *arguments):
+        {fault}
+"""
+
+
+@pytest.mark.parametrize("step", ["__init__", "prepare", "admit", "tick", "check_alive", "check_ready"])
+@pytest.mark.parametrize("fault", FAULTS)
+def test_duty_that_fails_or_hangs_is_reported_and_stops_neither_the_server_nor_another_duty(
+    tmp_path, step, fault
+):
+    if (step, fault) == ("__init__", "hangs"):
+        step = "finish"  # a constructor does no I/O
+    with AgentProcess(tmp_path, ["faulty", "witness"], define_faulty(step, FAULTS[fault]), SERVER) as agent:
+        wait_until(lambda: agent.get("/started") == (200, ""))
+        agent.wait_for_log("serving")
+        for _probe in range(2):
+            assert agent.get("/alive") == (200, "")
+            assert agent.get("/ready")[0] == (503 if (step, fault) == ("check_ready", "hangs") else 200)
+        if step != "finish":
+            assert wait_until(agent.read_problems, pause=0.02).keys() == {"faulty"}
+            metrics = wait_until(lambda: agent.get("/metrics")[1], lambda text: 'event="ticks"' in text)
+            assert 'working{duty="faulty"} 0\n' in metrics and 'working{duty="witness"} 1\n' in metrics
+            assert "client-secret" not in metrics + agent.get("/status")[1] + agent.read_log()
+        agent.process.terminate()
+        assert agent.process.wait(30) == 5
+        assert agent.read_log().endswith("witness: finished, stopping=True\n")
+
+
+def test_ticks_do_not_hide_that_the_same_duty_hangs_in_admit_and_a_step_that_waits_does_not_hang(tmp_path):
+    code = """
+    class Ticking(Duty):
+        timeout_seconds = 0.2
+        def admit(self):
+            time.sleep(600)
+        def tick(self):
+            return 0.01
+    class Waiting(Duty):
+        timeout_seconds = 1
+        def admit(self):
+            while True:
+                self.wait("no leader", 0.01)
+    """
+    with AgentProcess(tmp_path, ["ticking", "waiting"], code) as agent:
+        assert agent.get("/started") == (503, "waiting: no leader")
+        assert agent.read_problems().keys() == {"ticking"}
+
+
+def test_problem_ends_when_its_step_succeeds_and_a_brief_failure_of_calls_is_no_problem(tmp_path):
+    code = """
+    import os
+    supervisor.RETRY_SECONDS, supervisor.TOLERATED_FAILURE_SECONDS = 0.01, 0.5
+    class Calling(Duty):
+        def tick(self):
+            if not os.path.exists("healthy"):
+                raise CallFailed("no_leader", "client-secret")
+            return 0.01
+    class Brief(Duty):
+        def tick(self):
+            self.counters["calls"] += 1
+            if self.counters["calls"] == 1:
+                raise CallFailed("election")
+    class Checking(Duty):
+        def check_alive(self):
+            os.stat("healthy")
+            return "frozen"
+    """
+    with AgentProcess(tmp_path, ["calling", "brief", "checking"], code) as agent:
+        assert wait_until(agent.read_problems) == {"calling": "no_leader"}
+        assert agent.get("/alive") == (200, "") and "checking" in agent.read_problems()
+        (tmp_path / "healthy").touch()
+        assert [agent.get("/alive") for _probe in range(2)] == [(503, "frozen")] * 2
+        wait_until(lambda: not agent.read_problems())
+        assert agent.read_log().count("frozen") == 1 and "election" not in agent.read_log()
+
+
+@pytest.mark.parametrize(
+    "step, fault, code",
+    [
+        ("prepare", "raise Refusal('empty', 78)", 78),
+        ("prepare", FAULTS["raises"], 70),
+        ("__init__", FAULTS["raises"], 70),
+    ],
+)
+def test_server_does_not_start_if_a_guard_refuses_or_fails(tmp_path, step, fault, code):
+    with AgentProcess(tmp_path, ["faulty"], define_faulty(step, fault, is_guard=True), SERVER) as agent:
+        assert agent.process.wait(30) == code and "serving" not in agent.read_log()
+
+
+def test_server_does_not_start_while_a_guard_hangs_and_sigterm_then_ends_the_agent_at_once(tmp_path):
+    code = define_faulty("prepare", FAULTS["hangs"], is_guard=True)
+    with AgentProcess(tmp_path, ["faulty"], code, SERVER) as agent:
+        wait_until(agent.read_problems)
+        assert agent.get("/alive") == (200, "")
+        agent.process.terminate()
+        assert agent.process.wait(30) == 128 + signal.SIGTERM and "serving" not in agent.read_log()
+
+
+@pytest.mark.parametrize(
+    "command, code",
+    [(["true"], 0), (["sh", "-c", "exit 3"], 3), (["sh", "-c", "kill -9 $$"], 137), (["/missing"], 127)],
+)
+def test_agent_exits_with_the_servers_status(tmp_path, command, code):
+    with AgentProcess(tmp_path, ["witness"], WITNESS, command) as agent:
+        assert agent.process.wait(30) == code
+        assert agent.read_log().endswith("stopping=False\n")
+
+
+def test_server_starts_with_default_signal_handling_and_without_the_agents_files(tmp_path):
+    command = ["sh", "-c", "grep -E 'Sig(Ign|Blk)' /proc/self/status; ls -l /proc/$$/fd"]
+    with AgentProcess(tmp_path, [], command=command) as agent:
+        assert agent.process.wait(30) == 0
+        masks = [int(line.split()[1], 16) for line in agent.read_log().splitlines()[:2]]
+        assert [mask & 0x7FFFFFFF for mask in masks] == [0, 0] and "socket" not in agent.read_log()
+
+
+@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT])
+def test_stop_signal_reaches_the_server_even_if_another_thread_of_the_agent_receives_it(tmp_path, number):
+    code = f"""
+    import os, signal
+    class Signalling(Duty):
+        def check_alive(self):
+            signal.pthread_kill(threading.get_ident(), {number:d})
+    """
+    with AgentProcess(tmp_path, ["signalling"], code, SERVER) as agent:
+        agent.wait_for_log("serving")
+        wait_until(lambda: agent.get("/started")[0] == 200)
+        with agent.connect() as connection:
+            connection.sendall(b"GET /alive HTTP/1.1\r\n\r\n")
+            assert agent.process.wait(30) == 5
+
+
+def test_idle_slow_and_malformed_requests_delay_no_probe_and_use_few_threads_and_files(tmp_path):
+    code = """
+    class Slow(Duty):
+        def check_ready(self):
+            self.counters["checks"] += 1
+            time.sleep(600)
+    """
+    requests = [b"", b"GET /al", b"\xff\0" * 9000, b"\r\n\r\n", b"GET /ready HTTP/1.1\r\n\r\n"]
+    with AgentProcess(tmp_path, ["slow"], code) as agent:
+        assert agent.get("/started") == (200, "") and agent.get("/other")[0] == 404
+        memory_kib, connections = agent.read_usage("VmRSS"), []
+        for request in requests * 100:
+            connections.append(agent.connect())
+            connections[-1].sendall(request)
+        with ThreadPoolExecutor(8) as pool:
+            assert set(pool.map(agent.get, ["/alive"] * 100)) == {(200, "")}
+        assert agent.read_usage("Threads") < 10 and len(os.listdir(f"/proc/{agent.process.pid}/fd")) < 150
+        assert agent.read_usage("VmRSS") - memory_kib < 2048
+        assert 'event="checks"} 1\n' in agent.get("/metrics")[1]
+        for connection in connections:
+            connection.close()
