@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The role ``engine`` in a node's registration, which decides whether the node gets new topics. Pure.
 
-``pod_scripts/engine-role.sh`` removes the role again after each start of a member.
+The agent's duty ``engine-role`` removes the role again after each start of a member.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from .protocol import GrpcCall, MalformedReply
 from .shards import ByteReader
 
 ROLE = "engine"
-# The members' script acts only while this key has the value ON_BROKER.
+# The members' duty acts only while this key has the value ON_BROKER.
 KEY, ON_BROKER, ON_ALL_NODES = "placement-center-messages", "on-broker", "on-all-nodes"
 # A starting node creates those that are missing, so the first member creates all of them on itself.
 SYSTEM_TOPICS = frozenset(
@@ -40,6 +40,7 @@ class Registration(t.NamedTuple):
     id: int
     roles: tuple[str, ...]
     other_fields: bytes
+    engine_address: str
 
     def build_request(self, is_engine: bool) -> GrpcCall:
         """Return the request that registers this node again, with or without the role."""
@@ -65,18 +66,18 @@ def decode_registration(record: bytes) -> Registration:
     other_fields = record[reader.position :]
     read_strings(11)  # the listeners' addresses
     node_id = reader.read_integer(8)
-    read_strings(4)  # the host, and the gRPC, HTTP and engine addresses
+    engine_address = read_strings(4)[-1]  # it follows the host, and the gRPC and HTTP addresses
     reader.read_bytes(8 + 8)  # the times of the start and of the registration
     read_strings(reader.read_integer(8))  # the data folders
     if not reader.is_at_end():
         raise MalformedReply(
             "The member returned a node's registration in a format that this collection cannot read."
         )
-    return Registration(node_id, roles, other_fields)
+    return Registration(node_id, roles, other_fields, engine_address)
 
 
 def build_key_request(profile: Profile, is_on_broker: bool) -> GrpcCall:
-    """Return the request that turns the members' script on or off."""
+    """Return the request that turns the members' duty on or off."""
     body = protocol.encode_kv_set_request(KEY, ON_BROKER if is_on_broker else ON_ALL_NODES)
     return GrpcCall(f"{profile.kv_service}/Set", body)
 

@@ -11,7 +11,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.s
     Shard,
 )
 
-from tests.unit.pod_scripts.test_scripts import build_record
+from tests.unit.plugins.module_utils.agent.node_records import build_record
 
 
 def build_shard(topic: str, node: int, available: bool = True) -> Shard:
