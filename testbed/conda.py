@@ -100,6 +100,11 @@ def install_compiler(name: str) -> Path:
     return _ensure_downloaded(name, [pin for pin in _read_pins() if pin.name.partition("-")[0] == name], [])
 
 
+def install_packages(name: str, package_names: Sequence[str]) -> Path:
+    """Install all files of the packages into one cache folder with this name, and return that folder."""
+    return _ensure_downloaded(name, [pin for pin in _read_pins() if pin.name in package_names], [])
+
+
 def _ensure_downloaded(name: str, packages: Sequence[Package], programs: Sequence[str]) -> Path:
     """Return the cache folder that contains the programs. An interrupted download leaves no such folder.
 

@@ -34,6 +34,7 @@ def main(requested: list[str]) -> None:
         "python311": oldest,
         "python312": interpreters.find_newest,
         "package": oldest,
+        "job-image": functools.partial(interpreters.find_by_minor, 12),
         matrix.TOO_OLD_REQUIREMENTS: oldest,
         **{
             row.requirements_name: functools.partial(interpreters.find_by_minor, row.python_minor)

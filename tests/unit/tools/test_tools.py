@@ -58,7 +58,8 @@ def test_pre_commit_hooks_use_the_linters_of_make_lint() -> None:
 
 
 @pytest.mark.parametrize(
-    "name", ["python311", "python312", "package", *(row.requirements_name for row in matrix.ROWS)]
+    "name",
+    ["python311", "python312", "package", "job-image", *(row.requirements_name for row in matrix.ROWS)],
 )
 def test_every_requirement_is_pinned(name: str) -> None:
     """Each requested package is pinned to one version, with the hashes of its files."""
