@@ -362,7 +362,7 @@ def name_of(path: pathlib.Path) -> str:
 
 FILES = {name_of(path): path for path in sorted(UTILS.rglob("*.py")) if path.name != "__init__.py"}
 
-IO_FILES |= {name for name in FILES if name.startswith("agent.duties.")}
+IO_FILES |= {name for name in FILES if name.startswith(("agent.duties.", "agent.volume."))}
 
 
 @functools.cache

@@ -11,12 +11,14 @@ from .duty import Duty
 from .grpc import LIST_TIMEOUT_SECONDS
 
 
-def update_cache(duty: Duty, updates: t.Iterable[CacheUpdate]) -> None:
+def update_cache(duty: Duty, updates: t.Iterable[CacheUpdate], port: int = 0) -> None:
     """Send updates as they are produced, or raise CallFailed. Earlier batches then stay applied.
 
     The broker acknowledges a record that it cannot decode, and only logs the error.
+
+    :param port: 0 for the broker's usual gRPC port.
     """
-    broker = duty.pod.connect(duty.pod.settings.grpc_port)
+    broker = duty.pod.connect(port or duty.pod.settings.grpc_port)
     try:
         for request in build_requests(updates):
             broker.call(request, LIST_TIMEOUT_SECONDS)

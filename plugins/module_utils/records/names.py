@@ -7,6 +7,8 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ..server import broker_volume
+
 KEY_PREFIX = "placement-center.robustmq.io/"
 TRIAL_ANNOTATION_PREFIX = f"{KEY_PREFIX}trial-"  # followed by the checksum of an image trial's result
 STATEFULSET_LABEL, BACKUP_LABEL = f"{KEY_PREFIX}set", f"{KEY_PREFIX}backup"
@@ -14,7 +16,7 @@ STATEFULSET_LABEL, BACKUP_LABEL = f"{KEY_PREFIX}set", f"{KEY_PREFIX}backup"
 RESTORE_LABEL = f"{KEY_PREFIX}restore"
 BACKUP_ID_PATTERN = re.compile(r"[0-9]{8}-[0-9]{6}-[0-9a-f]{4}")
 DEFAULT_PVC_TEMPLATE = "data"
-BROKER_ID = 101  # also the pod's ordinal; lower ids are reserved for members
+BROKER_ID = broker_volume.BROKER_ID  # also the pod's ordinal; lower ids are reserved for members
 DEFAULT_BROKER_NAME = "broker"
 
 

@@ -16,6 +16,7 @@ from . import protocol
 from .mqtt_records import TENANT, build_request, encode_string
 from .profiles import Profile
 from .protocol import GrpcCall
+from .shards import STORAGE_ROCKSDB
 
 DEFAULT_SECONDS = MAX_RETENTION_SECONDS
 UNLIMITED_SECONDS = 100 * 365 * 86400
@@ -23,7 +24,7 @@ KEY = "placement-center-retention"
 # These system topics store the retained messages and the last wills.
 PERMANENT_TOPICS = ("$retain-message", "$last-will-message")
 _VALUE = re.compile(rb"seconds=([1-9][0-9]{2,5});")
-_STORAGE_ROCKSDB, _SOURCE_SYSTEM = 2, 0
+_SOURCE_SYSTEM = 0
 
 
 def build_read_request(profile: Profile) -> GrpcCall:
@@ -50,7 +51,7 @@ def build_permanent_topic_request(name: str, topic_id: str, now: int) -> GrpcCal
     """Return the request for a system topic's record. A starting broker creates the shard from the record."""
     record = [
         *map(encode_string, (topic_id, TENANT, name)),
-        *(number.to_bytes(4, "little") for number in (_STORAGE_ROCKSDB, _SOURCE_SYSTEM)),
+        *(number.to_bytes(4, "little") for number in (STORAGE_ROCKSDB, _SOURCE_SYSTEM)),
         (1).to_bytes(4, "little") * 2,  # partitions and replicas
         (1).to_bytes(8, "little") + bytes(4) + encode_string(f"{topic_id}-0"),  # the shard of partition 0
         bytes(2),  # no limit for a segment's size or for the number of records

@@ -64,7 +64,7 @@ def read_shard_offsets(
 
     :raises Forbidden, Unreachable, MalformedReply: the request failed, or the server does not have the call.
     """
-    request = shards.build_shard_offsets_request(shard)
+    request = shards.build_offsets_request(shard.name, shard.segment)
     return shards.decode_offsets(
         call_streaming_method(kube, namespace, pod, profile, request, timeout_seconds)
     )

@@ -46,7 +46,7 @@ MAX_TOPIC_LENGTH = 80
 _SEGMENT_STATE_COUNT = 6
 _SEGMENT_DELETING_STATES = (3, 4)  # PreDelete, Deleting
 _SEGMENT_UNAVAILABLE = 5
-_STORAGE_MEMORY, _STORAGE_FILES = 0, 1
+_STORAGE_MEMORY, _STORAGE_FILES, STORAGE_ROCKSDB = 0, 1, 2
 
 
 class Shard(t.NamedTuple):
@@ -91,12 +91,12 @@ def format_topics(topics: t.Iterable[str], limit: int = MAX_TOPICS_SHOWN) -> str
     return f"{shown} and {len(names) - limit} more" if len(names) > limit else shown
 
 
-def build_shard_offsets_request(shard: Shard) -> protocol.GrpcCall:
+def build_offsets_request(name: str, segment: int = 0) -> protocol.GrpcCall:
     """Return the request that asks a node for the offset range of its copy of the shard.
 
     Servers before 0.4.5 reject this request.
     """
-    message = protocol.encode_string_field(1, shard.name) + protocol.encode_uint_field(2, shard.segment)
+    message = protocol.encode_string_field(1, name) + protocol.encode_uint_field(2, segment)
     return protocol.GrpcCall("/broker.BrokerService/QueryReplicaLeo", protocol.encode_frame(message))
 
 
@@ -152,7 +152,7 @@ def decode_shards(segment_messages: t.Iterable[bytes], shard_messages: t.Iterabl
     segments = [_decode_segment(_extract_bincode_record(message)) for message in segment_messages]
     has_topics = not any(segment.layout_reader is _read_segment_state_v0_4_0 for segment in segments)
     details = dict(
-        _decode_shard(_extract_bincode_record(message), has_topics) for message in shard_messages if segments
+        decode_shard(_extract_bincode_record(message), has_topics) for message in shard_messages if segments
     )
 
     shards = []
@@ -350,8 +350,8 @@ def _read_segment_state_v0_4_0(reader: ByteReader) -> _SegmentState:
     return _SegmentState(reader.read_integer(8), reader.read_node_ids(), reader.read_integer(4))
 
 
-def _decode_segment(record: bytes) -> _Segment:
-    reader = ByteReader(record)
+def decode_segment_placement(reader: ByteReader) -> tuple[str, int, tuple[int, ...]]:
+    """Read the start of a segment's record: the shard's name, the segment's number and its replicas."""
     name = reader.read_string()
     number = reader.read_integer(4)
     replicas = []
@@ -359,7 +359,12 @@ def _decode_segment(record: bytes) -> _Segment:
         reader.read_bytes(8)  # position in the list
         replicas.append(reader.read_integer(8))
         reader.read_string()  # data directory
+    return name, number, tuple(replicas)
 
+
+def _decode_segment(record: bytes) -> _Segment:
+    reader = ByteReader(record)
+    name, number, replicas = decode_segment_placement(reader)
     for read_layout in (_read_segment_state_v0_4_5, _read_segment_state_v0_4_4, _read_segment_state_v0_4_0):
         state_reader = ByteReader(record, reader.position)
         try:
@@ -367,13 +372,13 @@ def _decode_segment(record: bytes) -> _Segment:
         except MalformedReply:
             continue
         if state_reader.is_at_end() and state.status < _SEGMENT_STATE_COUNT:
-            return _Segment(name, number, tuple(replicas), state, read_layout)
+            return _Segment(name, number, replicas, state, read_layout)
     raise MalformedReply(
         "The member returned a message shard's segment in a format that this collection cannot read."
     )
 
 
-def _decode_shard(record: bytes, has_topic: bool) -> tuple[str, tuple[str, int]]:
+def decode_shard(record: bytes, has_topic: bool) -> tuple[str, tuple[str, int]]:
     """Decode a shard record into ``(name, (topic, storage type code))``."""
     reader = ByteReader(record)
     reader.read_string()  # unique id

@@ -30,7 +30,7 @@ OFFSET_50 = protocol.encode_message_field(
     1, protocol.encode_string_field(2, SHARD.name) + protocol.encode_uint_field(3, 50)
 )
 END_10 = protocol.encode_uint_field(1, 10) + protocol.encode_uint_field(4, 1)
-SLOW_REPLIES = {records.GET_OFFSETS_PATH: OFFSET_50, shards.build_shard_offsets_request(SHARD).path: END_10}
+SLOW_REPLIES = {records.GET_OFFSETS_PATH: OFFSET_50, shards.build_offsets_request(SHARD.name).path: END_10}
 USUAL_TIMEOUT_SECONDS, DELAY_SECONDS = 5, 20
 
 

@@ -1,0 +1,17 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the broker's agent and the modules share about the broker's volume. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+BROKER_ID = 101  # the node that stores the managed broker's shards
+START_KEY = "placement-center-broker-start"  # the raft key with the token of the broker's latest start
+# A duty's problem starts with one of these reason codes if ``status`` must report that code.
+SYNC_STALLED, VOLUME_DELETED = "sync_stalled", "claim_lost"
+
+
+def is_volume_reported_as(state: t.Literal["stalled", "deleted"], values: t.Collection[bytes]) -> bool:
+    """Return whether a broker of release 0.6.0 reports this state. The values' keys begin with START_KEY."""
+    return any(f"{state} ".encode() + token in values for token in values)
