@@ -35,8 +35,8 @@ def install(sources: dict[str, str]) -> None:
     _import_agent(sources, scratch)
     _copy_modules(f"{folder}/modules")
     _copy_libraries(folder)
-    _copy(sys.executable, f"{folder}/python")
-    _write(f"{folder}/python._pth", b"modules\n")  # Python then searches no other folder
+    _copy(sys.executable, f"{folder}/bin/python")  # it may look for libraries in ../lib first
+    _write(f"{folder}/bin/python._pth", b"../modules\n")  # Python then searches no other folder
     _remove_folder(scratch)
 
 

@@ -15,11 +15,12 @@ from ..base.aliases import Object
 from ..server.command import has_agent, list_duties, split_command
 from . import agent_code
 
-DEFAULT_PYTHON_IMAGE = "docker.io/library/python:3.13.16-slim-trixie"
+DEFAULT_PYTHON_IMAGE = "docker.io/library/python:3.12.15-slim-trixie"
 NAME = "agent"  # of the init container, the volume and the port
 FOLDER = "/placement-center-agent"
 # Only arguments configure the loader and Python, because the server would inherit environment variables.
-PYTHON_COMMAND = (f"{FOLDER}/ld.so", "--library-path", f"{FOLDER}/lib", f"{FOLDER}/python", "-I", "-Xutf8")
+_LOADER_COMMAND = (f"{FOLDER}/ld.so", "--library-path", f"{FOLDER}/lib")
+PYTHON_COMMAND = (*_LOADER_COMMAND, f"{FOLDER}/bin/python", "-I", "-Xutf8")
 _COMMAND = (*PYTHON_COMMAND, "-m", "placement_center.agent.main")
 _DIGEST_VARIABLE = "AGENT_DIGEST"
 
