@@ -51,7 +51,7 @@ def drain_with_playbook(cluster: Cluster, node: str) -> None:
 def drain_with_kubectl(cluster: Cluster, node: str) -> None:
     """Evict the member with ``kubectl drain``."""
     selector = f"--pod-selector=statefulset.kubernetes.io/pod-name={FOLLOWER_POD}"
-    kubectl("drain", node, selector, "--timeout=300s")
+    kubectl("drain", node, selector, "--delete-emptydir-data", "--timeout=300s")
 
 
 def time_drain(cluster: Cluster, drain: t.Callable[[Cluster, str], None]) -> DrainTimes:

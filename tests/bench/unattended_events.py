@@ -45,7 +45,7 @@ def drain_member_nodes(cluster: RealCluster) -> None:
             node = pod["spec"]["nodeName"]
             wait_until(lambda: cluster.get("pdb", NAME)["status"]["disruptionsAllowed"], seconds=300, pause=1)
             try:
-                kubectl("drain", node, selector, "--timeout=115s")
+                kubectl("drain", node, selector, "--delete-emptydir-data", "--timeout=115s")
                 time.sleep(3)  # the next pod must be scheduled elsewhere
             finally:
                 kubectl("uncordon", node)

@@ -104,7 +104,7 @@ def stop_node(node: str, part: str = "all") -> None:
 def start_kubectl_drain(node: str) -> subprocess.Popen[bytes]:
     """Start ``kubectl drain`` for the member pods on a node, as another administrator would."""
     selector = f"--pod-selector=component={NAME}"
-    command = ["kubectl", "drain", node, selector, "--timeout=240s"]
+    command = ["kubectl", "drain", node, selector, "--delete-emptydir-data", "--timeout=240s"]
     return subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
 

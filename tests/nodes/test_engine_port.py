@@ -17,7 +17,7 @@ from tests.integration.support.playbooks.upgrade_runs import deploy_cluster
 from .support import can_connect
 
 IMAGE = next(image for profile, image, _groups in GENERATIONS if profile == "v0_4")
-OTHER_PORTS = {1228, 58080, 1299}  # gRPC, HTTP, and the reference member's port for faults
+OTHER_PORTS = {1228, 1229, 58080, 1299}  # gRPC, the agent, HTTP, and the reference member's port for faults
 NEIGHBOURS = {"broker": "app=robustmq", "stranger": "app=other"}
 LISTEN = "0A"  # the state of a listening socket in /proc/net/tcp
 

@@ -258,6 +258,7 @@ IO_FILES = {
     "operations.schedule.backup_checks",
     "operations.schedule.cluster_rights",
     "operations.schedule.run",
+    "operations.status.agents",
     "operations.status.capacity",
     "operations.status.causes",
     "operations.status.fleet",

@@ -157,6 +157,12 @@ HINT_BY_CODE = {
     "restarted": (
         "Read the previous container's log to find out why it exited."
     ),
+    "duty_failed": (
+        "Correct the cause that the warning or the pod's log names. Most duties then resume by "
+        "themselves. If the warning stays, restart the members with "
+        "``robustmq.placement_center.restart``. For the broker, set ``pc_broker_action`` to restart and "
+        "run ``robustmq.placement_center.broker``, which disconnects all MQTT clients."
+    ),
     "foreign_pod": (
         "An extra pod usually means that the StatefulSet is still scaling down. Wait for that pod to be "
         "deleted."

@@ -19,6 +19,7 @@ from ..server.defaults import Settings
 from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..server.profiles import LOG_LEVELS, Profile, Version
 from . import admin_credentials, node_address
+from .network import list_http_ports
 from .preserved_settings import parse_config
 from .settings import ClusterSpec
 
@@ -162,11 +163,11 @@ def _validate_numeric_settings(profile: Profile, overrides: Options) -> None:
     """Raise BadInput if a count is below 1, or if the engine port is out of range or already in use."""
     for path, value in defaults.read_settings_from_config(profile, overrides).items():
         if path == defaults.ENGINE_PORT_KEY and (
-            value > 65535 or value in (profile.grpc_port, profile.http_port)
+            value > 65535 or value in (profile.grpc_port, *list_http_ports(profile))
         ):
             problem, hint = (
-                "it is out of range, or the server already uses that port.",
-                "Use a port up to 65535 other than the gRPC and HTTP ports.",
+                "it is out of range, or the pod already uses that port.",
+                "Use a port up to 65535 other than the gRPC port, the HTTP port and the agent's port.",
             )
         elif value < 1:
             problem, hint = "it is less than 1.", "Use a number that is 1 or more."

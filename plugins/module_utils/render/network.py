@@ -7,6 +7,7 @@ from __future__ import annotations
 import copy
 import typing as t
 
+from ..agent import settings as agent_settings
 from ..base.aliases import Object
 from ..k8s.api_server_peers import ApiServerSource, build_api_server_policy_peers, build_source_annotations
 from ..k8s.http.rest import FIELD_MANAGER
@@ -27,6 +28,12 @@ def build_container_ports(profile: Profile) -> list[Object]:
         {"name": "grpc", "containerPort": profile.grpc_port, "protocol": "TCP"},
         {"name": "http", "containerPort": profile.http_port or 1227, "protocol": "TCP"},
     ]
+
+
+def list_http_ports(profile: Profile) -> list[int]:
+    """Return the server's HTTP port, and the agent's if the profile has one."""
+    has_agent = profile.name == agent_settings.PROFILE.name
+    return [build_container_ports(profile)[1]["containerPort"], *([agent_settings.PORT] if has_agent else [])]
 
 
 def build_service_ports(profile: Profile) -> list[Object]:
@@ -93,8 +100,8 @@ def build_network_policy(
     may reach the gRPC port.
 
     The HTTP port has its own list, ``http_clients``, because metrics and (in ``v0_4``) the administrator API
-    share that port. Members do not need it. The API server's pod proxy may reach both ports. The kubelet's
-    probes come from the pod's own node, which no policy blocks.
+    share that port. Members do not need it. The agent's port has the same sources. The API server's pod proxy
+    may reach these three ports. The kubelet's probes come from the pod's own node, which no policy blocks.
 
     :param egress_restricted: another policy restricts egress, so this one must allow traffic to members,
         brokers and DNS. Otherwise each member would bootstrap a separate cluster.
@@ -103,13 +110,9 @@ def build_network_policy(
     """
     peers = [{"podSelector": {"matchLabels": cluster.labels}}]
     api_server_peers = build_api_server_policy_peers(api_servers)
-    sources = {"grpc": [*peers, *clients, *api_server_peers], "http": [*http_clients, *api_server_peers]}
-
-    rules = [
-        build_ingress_rule(sources[port["name"]], port["containerPort"])
-        for port in build_container_ports(cluster.profile)
-        if sources[port["name"]]
-    ]
+    rules = [build_ingress_rule([*peers, *clients, *api_server_peers], cluster.profile.grpc_port)]
+    if http_sources := [*http_clients, *api_server_peers]:
+        rules.append(build_ingress_rule(http_sources, *list_http_ports(cluster.profile)))
     if engine_ports:
         rules.append(build_ingress_rule([*peers, *clients], *engine_ports))
 

@@ -85,6 +85,16 @@ codes:
       *To confirm:* Run ``kubectl logs POD --previous``.
     hint: >-
       Read the previous container's log to find out why it exited.
+  duty_failed:
+    meaning: |
+      Warning. A duty of the agent in a member's or the broker's pod has failed or hangs, or the agent does not answer. The server keeps running without that
+      protection. The warning blocks no playbook.
+
+      *To confirm:* Run ``kubectl logs POD``, where each of the agent's lines starts with its duty's name.
+    hint: >-
+      Correct the cause that the warning or the pod's log names. Most duties then resume by themselves. If the warning stays, restart the members with
+      ``robustmq.placement_center.restart``. For the broker, set ``pc_broker_action`` to restart and run ``robustmq.placement_center.broker``, which
+      disconnects all MQTT clients.
   foreign_pod:
     meaning: |
       A pod belongs to the StatefulSet, but its ordinal is outside the StatefulSet's current range.

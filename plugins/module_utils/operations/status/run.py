@@ -220,6 +220,7 @@ def _explain_and_report(
     if statefulset and has_message_storage(observer.profile) and (params["protection"] or params["probe"]):
         from ...engine.volumes.broker_pvc_act import check_broker_pvc
         from ...render.config import check_timer_queues
+        from .agents import check_agents
         from .mqtt_service import check_mqtt_service  # a plain health check does not load this code
 
         managed_broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
@@ -230,6 +231,7 @@ def _explain_and_report(
         volume = check_broker_pvc(ctx, managed_broker, params["min_free_percent"])
         health = evaluation.add_broker_problems(health, [*volume.reasons, *mqtt.problems])
         warnings += [*volume.concerns, *mqtt.warnings]
+        warnings += check_agents(ctx.kube, statefulset, managed_broker.pod if managed_broker else None)
         if not stamp.is_outdated(statefulset):
             warnings += script_setup.check_probes(observer.profile, statefulset)
         warnings += check_timer_queues(observer.profile, config.files) if managed_broker else []

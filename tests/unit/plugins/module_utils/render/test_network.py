@@ -50,11 +50,12 @@ def build_peers_by_port(
 
 # Members replicate to each other through the engine port, and brokers use it to read and write.
 ENGINE_RULE = {1779: [PEERS, CLIENT]}
+AGENT_RULE = {1229: [SCRAPER, *API_SERVER_PEERS]}
 
 
 @pytest.mark.parametrize(
     "profile, http_port, extra_rules",
-    [("contract", 1227, {}), ("v0_1", 1227, {}), ("v0_4", 58080, ENGINE_RULE)],
+    [("contract", 1227, {}), ("v0_1", 1227, {}), ("v0_4", 58080, ENGINE_RULE | AGENT_RULE)],
 )
 def test_each_port_admits_its_own_clients_and_the_api_server_reaches_grpc_and_http(
     profile: str, http_port: int, extra_rules: dict[int, t.Any]
