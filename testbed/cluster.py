@@ -31,6 +31,7 @@ from testbed import (
     paths,
     power,
     programs,
+    python_image,
     registry,
     topology,
     volumes,
@@ -206,7 +207,8 @@ def _start_nodes(nodes: Sequence[Node]) -> None:
 
 
 def _import_images(binaries: Mapping[str, Path]) -> None:
-    images.import_missing([images.build_pause_spec(binaries["pause"]), *images.build_all_specs(binaries)])
+    specs = [images.build_pause_spec(binaries["pause"]), python_image.build_spec(binaries)]
+    images.import_missing([*specs, *images.build_all_specs(binaries)])
 
 
 def _create_cluster(binaries: Binaries, nodes: Sequence[Node]) -> None:

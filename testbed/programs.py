@@ -35,7 +35,7 @@ def ensure_all_binaries(node_count: int = 1, version: str | None = None) -> dict
 
 def _download(version: str) -> dict[str, Path]:
     kube = conda.install_kubernetes(version)
-    binaries = {"kube": kube, "kubectl": kube}
+    binaries = {"kube": kube, "kubectl": kube, "python": conda.install_compiler("python") / "bin"}
     if version in _KUBE_PROXY_VERSION_OVERRIDES:
         binaries["kube-proxy"] = conda.install_kube_proxy(_KUBE_PROXY_VERSION_OVERRIDES[version])
     return binaries | {name: conda.install_program(name) for name in ("coredns", "restic")}

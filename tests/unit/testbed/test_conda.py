@@ -31,6 +31,11 @@ def test_the_downloaded_restic_has_the_version_of_its_image():
     assert [pin.version for pin in conda._read_pins() if pin.name == "restic"] == [settings.RESTIC_VERSION]
 
 
+def test_the_downloaded_python_has_the_version_of_its_image():
+    (version,) = (pin.version for pin in conda._read_pins() if pin.name == "python")
+    assert f":{version}-" in settings.PYTHON_IMAGE
+
+
 class Mirror(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         is_known = self.path in (f"/c/linux-64/{name}-1.0-h0.tar.bz2" for name in ("tool", "go"))
