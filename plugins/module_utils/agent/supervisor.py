@@ -85,7 +85,7 @@ class Supervisor:
     def _run_server(self) -> int:
         command, statuses = self.pod.command, []
         try:
-            pid = os.posix_spawnp(command[0], command, os.environ, setsigdef=signal.valid_signals())
+            pid = os.posix_spawnp(command[0], command, _read_original_environment(), setsigdef=signal.valid_signals())
         except OSError as error:
             print(f"agent: cannot start the server: {error}", flush=True)
             return CANNOT_START_EXIT_CODE
@@ -196,3 +196,9 @@ def describe_error(error: Exception) -> str:
     while trace and trace.tb_next:
         trace = trace.tb_next
     return f"{type(error).__name__} in {trace.tb_frame.f_code.co_qualname if trace else 'the agent'}"
+
+
+def _read_original_environment() -> dict[bytes, bytes]:
+    """Return the container's variables. ``os.environ`` also has the locale that Python has chosen."""
+    with open("/proc/self/environ", "rb") as file:
+        return dict(entry.partition(b"=")[::2] for entry in file.read().split(b"\0") if entry)

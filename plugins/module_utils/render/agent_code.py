@@ -97,12 +97,15 @@ def _find_used_names(trees: dict[str, ast.Module], entries: set[str]) -> set[str
     """Return the names that the entries can reach. Equal names in different files count as one."""
     used = {"annotations", *entries}
     waiting = [statement for tree in trees.values() for statement in tree.body]
+    imported = {each.asname or each.name for statement in waiting for each in _get_imports(statement)}
     while needed := [statement for statement in waiting if _is_needed(statement, used)]:
         waiting = [statement for statement in waiting if statement not in needed]
         for statement in needed:
             for node in ast.walk(statement):
-                if isinstance(node, ast.Name | ast.Attribute):
-                    used.add(node.id if isinstance(node, ast.Name) else node.attr)
+                if isinstance(node, ast.Name):
+                    used.add(node.id)
+                elif isinstance(node, ast.Attribute) and getattr(node.value, "id", "") in imported:
+                    used.add(node.attr)
                 elif isinstance(node, ast.alias) and (node.asname or node not in _get_imports(statement)):
                     used.add(node.name)  # ``_strip`` keeps such an import
     return used

@@ -1,0 +1,94 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The agent in a pod spec, and the init container's program, which runs here with the tests' Python."""
+
+from __future__ import annotations
+
+import copy
+import pathlib
+import re
+import socket
+import subprocess
+import sys
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.settings import Settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.pod_resources import sum_resources
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render import agent, agent_code
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import command
+
+from testbed.settings import PYTHON_IMAGE
+
+DUTY_FILES = sorted(pathlib.Path(agent.__file__).parents[1].glob("agent/duties/[!_]*.py"))
+DUTIES = [path.stem.replace("_", "-") for path in DUTY_FILES]
+SERVER = {
+    "name": "server",
+    "command": ["/server", "--conf", "file"],
+    "resources": {"requests": {"cpu": "50m"}, "limits": {"memory": "1Gi"}},
+    "securityContext": {"readOnlyRootFilesystem": True},
+}
+
+
+def build_spec(settings: Settings, **options) -> dict:
+    spec = {"containers": [copy.deepcopy(SERVER)]}
+    agent.add_agent(spec, spec["containers"][0], settings, **options)
+    return spec
+
+
+def test_testbed_has_the_default_python_image() -> None:
+    assert agent.get_python_image(build_spec(Settings([]))) == PYTHON_IMAGE
+
+
+def test_adding_twice_changes_nothing_and_removing_restores_the_spec() -> None:
+    spec = build_spec(Settings(DUTIES), python_image="mirror/python")
+    server, first = spec["containers"][0], copy.deepcopy(spec)
+    agent.add_agent(spec, server, Settings(DUTIES))
+    assert spec == first and agent.get_python_image(spec) == "mirror/python"
+    assert command.list_duties(server) == DUTIES and agent.has_current_agent(spec, server)
+    agent.remove_agent(spec, server)
+    assert spec == {"containers": [SERVER]} and not agent.has_current_agent(spec, server)
+
+
+@pytest.mark.parametrize("kind", ["requests", "limits"])
+def test_init_container_adds_nothing_to_the_resources_of_the_pod(kind: str) -> None:
+    with_agent = sum_resources({"spec": build_spec(Settings([]))}, kind)
+    assert with_agent == sum_resources({"spec": {"containers": [SERVER]}}, kind)
+
+
+@pytest.mark.parametrize(
+    "is_same_release, keeps_code, is_reused",
+    [(True, False, True), (False, False, False), (False, True, True)],
+)
+def test_running_code_is_reused_for_the_same_sources_or_on_request(is_same_release, keeps_code, is_reused):
+    running = build_spec(Settings([]))
+    digest, code = running["initContainers"][0]["env"]
+    code["value"] = "from another zlib"
+    digest["value"] += "" if is_same_release else "0"
+    assert (build_spec(Settings([]), running_spec=running, keeps_code=keeps_code) == running) == is_reused
+
+
+def test_code_of_all_duties_is_small_and_has_nothing_that_kubernetes_or_ansible_expands() -> None:
+    assert len(agent_code.pack(frozenset(DUTIES))) < 64 << 10  # Linux allows 128 KiB
+    assert not re.search(r"\$|\{[{%#]", str(build_spec(Settings(DUTIES))))
+
+
+def test_installed_agent_runs_from_its_folder_alone_and_passes_on_the_environment(tmp_path) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as unused:
+        port = unused.getsockname()[1]
+
+    def run(words: list[str], env: dict[str, str]) -> str:
+        words = [word.replace(agent.FOLDER, str(tmp_path)) for word in words]
+        return subprocess.run(words, env=env, stdout=subprocess.PIPE, text=True, check=True).stdout
+
+    installer = build_spec(Settings(DUTIES))["initContainers"][0]
+    for _start in range(2):
+        run([sys.executable, *installer["command"][1:]], {e["name"]: e["value"] for e in installer["env"]})
+
+    modules = ", ".join(["socket", *(f"placement_center.agent.duties.{path.stem}" for path in DUTY_FILES)])
+    program = f"import {modules}; socket.getaddrinfo('localhost', 1); print(open('/proc/self/maps').read())"
+    libraries = re.findall(r"/\S+\.so\b", run([*agent.PYTHON_COMMAND, "-c", program], {}))
+    assert libraries and all(path.startswith(str(tmp_path)) for path in libraries)
+    assert not list(tmp_path.rglob("*ssl*"))
+
+    prefix = command.split_command(build_spec(Settings([], port=port))["containers"][0])[0]
+    assert run([*prefix, "/usr/bin/env"], {"PYTHONPATH": "/other"}) == "PYTHONPATH=/other\n"
