@@ -62,13 +62,13 @@ def measure_long_log(binary: str) -> None:
 
 
 def measure_cost(binary: str) -> None:
-    """Compare healthy clusters: the write rate, the log's length, and the script's use of the machine."""
+    """Compare healthy clusters: the write rate, the log's length, and the agent's use of the machine."""
     for limits in (None, LIMITS, LIMITS, None):
         with ProcessCluster(binary, limits) as cluster:
             cluster.start_all()
-            before, _memory = _read_script_usage(cluster.processes[1].pid)
+            before, _memory = _read_agent_usage(cluster)
             cluster.write(30, WRITES_PER_SECOND)
-            after, memory_kib = _read_script_usage(cluster.processes[1].pid)
+            after, memory_kib = _read_agent_usage(cluster)
             print(
                 f"hold {bool(limits)}: {(after - before) / 30:.1%} of a core, {memory_kib} KiB,"
                 f" {_count_log_entries(cluster)} entries, offset {_time_offset_write():.1f} ms;"
@@ -137,15 +137,12 @@ def _time_offset_write() -> float:
     return statistics.median(durations)
 
 
-def _read_script_usage(pid: int) -> tuple[float, int]:
-    """Return the processor seconds and resident KiB of the script's three processes below a server."""
-    ticks = pages = 0
-    for _generation in range(3):
-        if children := Path(f"/proc/{pid}/task/{pid}/children").read_text().split():
-            pid = int(children[0])
-            fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-            ticks += sum(map(int, fields[11:15]))
-            pages += int(fields[21])
+def _read_agent_usage(cluster: ProcessCluster) -> tuple[float, int]:
+    """Return the processor seconds and resident KiB of the first member's agent; zeros without the hold."""
+    if not cluster.limits:
+        return 0, 0
+    fields = Path(f"/proc/{cluster.processes[1].pid}/stat").read_text().rpartition(")")[2].split()
+    ticks, pages = sum(map(int, fields[11:13])), int(fields[21])
     return ticks / os.sysconf("SC_CLK_TCK"), pages * os.sysconf("SC_PAGE_SIZE") // 1024
 
 

@@ -10,10 +10,13 @@ import os
 import pathlib
 import signal
 import subprocess
+import sys
 import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.agent import main
+from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.settings import Settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import log_hold
 
 from tests.integration.support.eventually import wait_until
@@ -23,6 +26,12 @@ from tests.real.reproduce_empty_snapshot import GRPC_PORTS, LOGGER_CONFIG, build
 HOST = "127.0.0.1"
 LIMITS = log_hold.LIMITS
 WRITER_COUNT = 8
+
+
+def _build_agent_command(grpc_port, limits):
+    options = {"log-hold": limits._asdict()}
+    settings = Settings(["log-hold"], data_dir="data", port=0, grpc_port=grpc_port, options=options)
+    return [sys.executable, "-S", "-m", main.__name__, settings.format()]
 
 
 class ProcessCluster(contextlib.ExitStack):
@@ -80,12 +89,14 @@ class ProcessCluster(contextlib.ExitStack):
         """Start a member with its own /dev/shm, as in a pod."""
         home = self.folder / str(member)
         is_first_start = member not in self.processes
-        hold = log_hold.build_command_prefix("data", GRPC_PORTS[member], self.limits) if self.limits else []
+        hold = _build_agent_command(GRPC_PORTS[member], self.limits) if self.limits else []
         private = ["unshare", "--mount", "sh", "-c", 'mount -t tmpfs shm /dev/shm && exec "$@"', "sh"]
         with (home / "log").open("a") as log:
             self.processes[member] = subprocess.Popen(
                 [*private, *hold, self.binary, "--conf=server.toml"],
                 cwd=home,
+                env=os.environ
+                | {"PYTHONPATH": str(pathlib.Path(main.__file__).parents[main.__name__.count(".")])},
                 stdout=log,
                 start_new_session=True,
             )
@@ -93,7 +104,7 @@ class ProcessCluster(contextlib.ExitStack):
             self.callback(self.signal, member, signal.SIGKILL)
 
     def signal(self, member, number):
-        """Send a signal to a member's server and log hold."""
+        """Send a signal to a member's server and agent."""
         with contextlib.suppress(ProcessLookupError):
             os.killpg(self.processes[member].pid, number)
         if number == signal.SIGKILL:
