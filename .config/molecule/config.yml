@@ -27,7 +27,7 @@ provisioner:
             ansible_python_interpreter: "{{ ansible_playbook_python }}"
             scenario_namespace: molecule-{{ lookup('env', 'MOLECULE_SCENARIO_NAME') | replace('_', '-') }}
             scenario_folder: "{{ lookup('env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}"
-            # Variables for playbooks. A scenario that runs a role sets that role's variables.
+            # Variables for playbooks and roles.
             pc_namespace: "{{ scenario_namespace }}"
             pc_storage_size: 1Gi
             pc_probes: {preset: basic, readiness: {initialDelaySeconds: 1, periodSeconds: 1}}

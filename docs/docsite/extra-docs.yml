@@ -29,6 +29,7 @@ sections:
   - title: "How-to: deploy"
     toctree:
       - deploy
+      - own_play
       - connection
       - broker
       - device_users

@@ -9,10 +9,5 @@ provisioner:
   playbooks: {cleanup: cleanup.yml}
   inventory:
     host_vars:
-      localhost:  # names of its own and small sizes, because scenarios share the test cluster
-        storage_class: "{{ scenario_namespace }}"
-        config_namespace: "{{ scenario_namespace }}"
-        statefulset_namespace: "{{ scenario_namespace }}"
-        statefulset_storage_class: "{{ scenario_namespace }}"
-        statefulset_storage_size: "{{ pc_storage_size }}"
-        statefulset_resources: "{{ pc_resources }}"
+      localhost:  # a StorageClass of its own, because scenarios share the test cluster
+        pc_storage_class: "{{ scenario_namespace }}"

@@ -77,6 +77,10 @@ class ActionModule(module_start.LaunchingAction, pc_variables.ActionModule):
             return terminal.shorten_failure_output(self._task, result, "The fleet check")
         return result
 
+    def _read_shared_options(self, task_vars: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+        """Return no options, because one host's connection must not apply to the other hosts."""
+        return {}
+
     def _read_clusters(
         self, task_vars: t.Mapping[str, t.Any], is_own_playbook: bool
     ) -> list[dict[str, t.Any]]:

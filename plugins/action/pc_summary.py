@@ -23,7 +23,10 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output i
     run_timer,
     terminal,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import unused_variables
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import (
+    shared_options,
+    unused_variables,
+)
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.implied_selectors import (
     find_implied_selectors,
 )
@@ -93,6 +96,7 @@ class ActionModule(ActionBase):
             ambiguity,
             screen_shown=options["screen_shown"],
             duration_seconds=duration_seconds,
+            role=str(variables.get("ansible_role_name", "")).removeprefix(f"{commands.COLLECTION}."),
         )
         cluster = "/".join(filter(None, (options["namespace"], options["name"])))
         subject = " for ".join(filter(None, (options["operation"], cluster)))
@@ -152,6 +156,8 @@ class ActionModule(ActionBase):
             return run_arguments.describe_environment({}, environment)
 
         defaults: dict[str, t.Any] = {}
+        if shared_options.is_own_play(variables):
+            defaults = shared_options.render_shared_options(self._templar, self._loader, variables, ["all"])
         for entry in self._task.module_defaults or ():
             rendered = self._templar.template(entry.get(f"group/{commands.COLLECTION}.all") or {})
             defaults |= ansible_compat.remove_omitted(rendered)

@@ -37,10 +37,14 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import (
     evaluation,
     ignored_variables,
+    shared_options,
     unused_variables,
     variable_sources,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.input_values import is_unset
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.input_values import (
+    is_unset,
+    parse_list_or_dict,
+)
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.inventory_clusters import (
     InventoryClusters,
 )
@@ -74,8 +78,8 @@ class ActionModule(ActionBase):
         _checked, options = self.validate_argument_spec(argument_spec=SPEC)
         try:
             if options["role"]:
-                self._check_role_variables(options["role"], task_vars or {})
-                return {**result, "context": ""}
+                warnings = self._check_role_variables(options["role"], task_vars or {})
+                return {**result, "context": "", **({"warnings": warnings} if warnings else {})}
             if "pc_shared_connection" in (task_vars or {}):  # in a playbook of this collection
                 run_timer.start(task_vars or {})
             self._check_playbook_variables(task_vars or {}, options["own"])
@@ -111,31 +115,44 @@ class ActionModule(ActionBase):
 
         :raises Refused: a variable is unknown or invalid, or is set where Ansible ignores it.
         """
-        known, mapped = self._catalog.known, self._catalog.mapped
+        known = self._catalog.known
         raw = variable_checks.select_variables_to_check(variables, known, own)
         _reject_huge_values(raw)
-        places, given = self._locate(raw), _hide_encrypted(raw)
         evaluator = evaluation.Evaluator(self._templar, self._loader, variables)
-        values, failures = evaluator.evaluate(self._catalog.list_read_by_play(self._play_file, evaluator))
-        rendered = {name: value for name, value in values.items() if value is not raw.get(name, value)}
-        _reject_huge_values(rendered)
-        typed = [str(argument) for argument in context.CLIARGS.get("extra_vars") or ()]
+        read_names = self._catalog.list_read_by_play(self._play_file, evaluator)
         raise_first(
             [
                 *self._check_spaces_in_extra_vars(),
-                *variable_checks.check_names_and_values(given, known, places),
-                *failures,
-                *variable_checks.check_rendered_values(rendered, known, places),
-                *variable_checks.check_types(
-                    given | rendered, mapped, self._catalog.find_role_variable_spec, places
-                ),
-                *variable_sources.check_numbers_altered_by_yaml(self._loader, given),
-                *variable_checks.check_extra_vars_altered_by_yaml(typed, given),
-                *variable_checks.check_extra_vars_with_leading_zeros(typed, given),
-                *variable_checks.check_overridden_role_variables(variables, mapped),
+                *self._check_shared_values(raw, evaluator, read_names),
+                *variable_checks.check_overridden_role_variables(variables, self._catalog.mapped),
                 *self._check_ignored_variables(variables, known),
             ]
         )
+
+    def _check_shared_values(
+        self, raw: t.Mapping[str, t.Any], evaluator: evaluation.Evaluator, read_names: t.Iterable[str]
+    ) -> list[Refused]:
+        """Return an error for each ``pc_`` variable in ``raw`` that is unknown or invalid.
+
+        :param read_names: the variables that the run reads. Only these are rendered and decrypted.
+        """
+        known, mapped = self._catalog.known, self._catalog.mapped
+        places, given = self._locate(raw), _hide_encrypted(raw)
+        values, failures = evaluator.evaluate(read_names)
+        rendered = {name: value for name, value in values.items() if value is not raw.get(name, value)}
+        _reject_huge_values(rendered)
+        typed = [str(argument) for argument in context.CLIARGS.get("extra_vars") or ()]
+        return [
+            *variable_checks.check_names_and_values(given, known, places),
+            *failures,
+            *variable_checks.check_rendered_values(rendered, known, places),
+            *variable_checks.check_types(
+                given | rendered, mapped, self._catalog.find_role_variable_spec, places
+            ),
+            *variable_sources.check_numbers_altered_by_yaml(self._loader, given),
+            *variable_checks.check_extra_vars_altered_by_yaml(typed, given),
+            *variable_checks.check_extra_vars_with_leading_zeros(typed, given),
+        ]
 
     def _collect_warnings(
         self, variables: t.Mapping[str, t.Any], own: t.Collection[str]
@@ -190,23 +207,29 @@ class ActionModule(ActionBase):
             )
         return warnings
 
-    def _check_role_variables(self, role: str, variables: t.Mapping[str, t.Any]) -> None:
-        """Raise Refused if a variable of the role is invalid.
+    def _check_role_variables(self, role: str, variables: t.Mapping[str, t.Any]) -> list[str]:
+        """Check the variables that a role reads, and return a warning for each unknown ``pc_`` variable.
 
         Ansible cannot validate durations, sizes and choices, because they have several spellings.
+
+        :raises Refused: a variable is invalid.
         """
         if role not in self._catalog.roles:
             raise Refused("bad_input", f"This collection has no role {role}.", "Correct the role's name.")
         parent = next(reversed(self._task.get_dep_chain() or ()), None)  # the role that depends on the check
         if parent and not terminal.runs_main_tasks(parent):
-            return  # the role that includes these tasks has checked their variables
+            return []  # the role that includes these tasks has checked their variables
         run_timer.start_with_role(self._task, variables)
         specs = self._catalog.load_role_options(role)
         given = {name: value for name, value in variables.items() if name in specs}
         _reject_huge_values(given)
         evaluator = evaluation.Evaluator(self._templar, self._loader, variables)
         is_validated = getattr(parent, "_should_validate", True)
-        values, failures = evaluator.evaluate(self._catalog.list_read_by_role(role, evaluator, is_validated))
+        read_names = self._catalog.list_read_by_role(role, evaluator, is_validated)
+        warnings = []
+        if shared_options.is_own_play(variables) and role != "fleet":  # pc_fleet checks each host itself
+            warnings = self._check_shared_variables_of_role(variables, evaluator, read_names)
+        values, failures = evaluator.evaluate(read_names)
         own_values = {name: value for name, value in values.items() if name in specs}
         raise_first(check_sizes(own_values, "variable"))
         raise_first(
@@ -216,6 +239,29 @@ class ActionModule(ActionBase):
                 *variable_sources.check_numbers_altered_by_yaml(self._loader, _hide_encrypted(given)),
             ]
         )
+        return warnings
+
+    def _check_shared_variables_of_role(
+        self, variables: t.Mapping[str, t.Any], evaluator: evaluation.Evaluator, read_names: set[str]
+    ) -> list[str]:
+        """Check the ``pc_`` variables that a role reads, and return a warning for each unknown name.
+
+        An unknown name is no error here, because the user's other roles may read that variable.
+
+        :raises Refused: a variable is invalid.
+        """
+        known, mapped = self._catalog.known, self._catalog.mapped
+        own_variables, failures = evaluator.evaluate(["pc_own_variables"])
+        raise_first(failures)
+        own = parse_list_or_dict(own_variables.get("pc_own_variables"), [])
+        selected = variable_checks.select_variables_to_check(variables, known, own)
+        names = selected.keys() & (read_names | shared_options.list_shared_variables(mapped))
+        raw = {name: selected[name] for name in names}
+        _reject_huge_values(raw)
+        raise_first(self._check_shared_values(raw, evaluator, names))
+        unknown = {name: value for name, value in selected.items() if name not in known}
+        errors = variable_checks.check_names_and_values(unknown, known, self._locate(unknown))
+        return [strip_backticks(error.full_message) for error in errors]
 
     def _check_spaces_in_extra_vars(self) -> list[Refused]:
         """Return an error if a ``-e key=value`` argument has a space at which Ansible cut the value off.

@@ -43,7 +43,8 @@ options:
     default: []
   role:
     description: Name of a role of this collection. If it is set, the task checks that role's variables
-      instead of the playbook variables. Every role runs this check first.
+      and the playbook variables that the role reads. An unknown name is then only a warning. Every role runs
+      this check first.
     type: str
     version_added: "0.2.0"
 attributes:

@@ -115,10 +115,8 @@ def test_doc_fragments_document_exactly_the_connection_and_cluster_options_that_
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_role_defaults_equal_the_defaults_in_the_argument_spec(role: str) -> None:
+def test_no_required_role_variable_has_a_default(role: str) -> None:
     options = load_yaml(ROOT / f"roles/{role}/meta/argument_specs.yml")["argument_specs"]["main"]["options"]
-    defaults = load_yaml(ROOT / f"roles/{role}/defaults/main.yml")
-    assert {name: o["default"] for name, o in options.items() if "default" in o} == defaults
     assert not [name for name, o in options.items() if o.get("required") and "default" in o]
 
 

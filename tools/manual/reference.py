@@ -124,7 +124,7 @@ Rules for all variables
   ``K8S_AUTH_HOST`` and ``K8S_AUTH_API_KEY``. See :doc:`connection`.
 - By default, the playbooks write their files below ``~/.local/state/robustmq-placement-center`` on the
   controller, the *state directory*. If ``$XDG_STATE_HOME`` is set, it replaces ``~/.local/state``.
-- A role that you use in your own play has its own variable names. See :doc:`playbooks`.
+- The roles read these variables too. See :doc:`own_play`.
 """
 PLAYBOOKS_INTRO = """.. _ansible_collections.robustmq.placement_center.docsite.playbooks:
 
@@ -138,9 +138,8 @@ ROLES_AND_MODULES = """
 Roles and modules
 -----------------
 
-You can use the roles in your own play. Each playbook runs the role of the same name, except ``deploy``. A
-role's variables start with the role's name, such as ``upgrade_image``, and ``roles/ROLE/README.md`` has an
-example.
+You can use the roles in :doc:`your own play <own_play>`. Each playbook runs the role of the same name, except
+``deploy``.
 
 To set the connection of all modules once, use ``module_defaults`` for the group
 ``robustmq.placement_center.all``. The code in ``module_utils`` and ``plugin_utils`` is private.

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from tools.environment import ROOT
 from tools.options.mapping import render_mapping
+from tools.options.role_defaults import RoleDefaults
 from tools.options.role_files import render_role_files
 from tools.options.table import TABLE_FILE, OptionTable
 
@@ -17,6 +18,7 @@ def render_option_files(table_file: Path = TABLE_FILE) -> dict[Path, str]:
     table = OptionTable(table_file)
     mapping = ROOT / "playbooks/vars/names.yml"
     files = {mapping: render_mapping(mapping.read_text(), table)}
+    defaults = RoleDefaults(table, files[mapping])
     for role in table.roles:
-        files |= render_role_files(ROOT / "roles" / role, table)
+        files |= render_role_files(ROOT / "roles" / role, table, defaults)
     return files

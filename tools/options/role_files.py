@@ -8,6 +8,7 @@ import re
 from collections.abc import Mapping
 from pathlib import Path
 
+from tools.options.role_defaults import RoleDefaults, format_private_name, needs_private_fallback
 from tools.options.role_options import read_module_options
 from tools.options.table import SPECIFICATION_KEYS, TABLE_FILE, Entry, OptionTable
 from tools.options.yaml_text import format_yaml
@@ -21,7 +22,7 @@ ARGUMENTS = re.compile(
 )
 
 
-def render_role_files(folder: Path, table: OptionTable) -> dict[Path, str]:
+def render_role_files(folder: Path, table: OptionTable, defaults: RoleDefaults) -> dict[Path, str]:
     """Map each generated file of the role in this folder to its content."""
     role = folder.name
     options = table.list_role_options(role)
@@ -30,17 +31,15 @@ def render_role_files(folder: Path, table: OptionTable) -> dict[Path, str]:
         for name, option in options.items()
     }
     specification = {"argument_specs": {"main": {**table.roles[role], "options": specified}}}
-    defaults = {name: option["default"] for name, option in specified.items() if "default" in option}
     header = TABLE_FILE.read_text().partition("---")[0] + NOTICE
-    files = {
-        folder / "meta/argument_specs.yml": header + format_yaml(specification),
-        folder / "defaults/main.yml": header + format_yaml(defaults),
-    }
+    files = {folder / "meta/argument_specs.yml": header + format_yaml(specification)}
+    task_text = ""
     for path in (*folder.glob("tasks/*.yml"), *folder.glob("vars/*.yml")):
         text, count = ARGUMENTS.subn(lambda found: _render_arguments(found, role, options), path.read_text())
+        task_text += text
         if count:
             files[path] = text
-    return files
+    return {**files, folder / "defaults/main.yml": header + format_yaml(defaults.build(role, task_text))}
 
 
 def _render_arguments(found: re.Match[str], role: str, options: Mapping[str, Entry]) -> str:
@@ -51,6 +50,7 @@ def _render_arguments(found: re.Match[str], role: str, options: Mapping[str, Ent
     text = found["head"]
     for name, option in options.items():
         if name in accepted and name not in written:
-            fallback = "" if "default" in option or option.get("required") else " | default(omit)"
+            unset = format_private_name(role, f"{role}_{name}") if needs_private_fallback(option) else "omit"
+            fallback = "" if "default" in option or option.get("required") else f" | default({unset})"
             text += f'{found["indent"]}{name}: "{{{{ {role}_{name}{fallback} }}}}"\n'
     return text

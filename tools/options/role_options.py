@@ -20,7 +20,7 @@ import yaml
 from tools.environment import COLLECTION, ROOT
 
 ROLES = sorted(path.name for path in (ROOT / "roles").iterdir() if path.is_dir())
-PASS_THROUGH_EXPRESSION = re.compile(r"\{\{ (\w+)(?: \| default\(omit(?:, true)?\))? \}\}")
+PASS_THROUGH_EXPRESSION = re.compile(r"\{\{ (\w+)(?: \| default\((?:omit(?:, true)?|_\w+)\))? \}\}")
 
 sys.path[:0] = filter(None, os.environ.get("ANSIBLE_COLLECTIONS_PATH", "").split(os.pathsep))
 

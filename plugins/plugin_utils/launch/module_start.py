@@ -25,6 +25,7 @@ from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import module_loader
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import ansible_compat
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import run_timer
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import shared_options
 
 PLUGINS_FOLDER = pathlib.Path(__file__).parents[2]
 COLLECTION_PACKAGE = "ansible_collections.robustmq.placement_center"
@@ -43,12 +44,21 @@ class LaunchingAction(ActionBase):
     def _execute_module(self, *, task_vars: dict[str, t.Any] | None, **options: t.Any) -> dict[str, t.Any]:
         """Run the task's module and return its result."""
         run_timer.start_with_role(self._task, task_vars or {})
+        options["module_args"] = self._read_shared_options(task_vars or {}) | (
+            options.get("module_args") or self._task.args
+        )
         if not self._can_launch(task_vars or {}):
             return super()._execute_module(task_vars=task_vars, **options)
-        module_args = options.get("module_args") or self._task.args
-        options["module_args"] = ansible_compat.convert_to_json_types(module_args)
+        options["module_args"] = ansible_compat.convert_to_json_types(options["module_args"])
         with _provide_launch_script(self._task) as name:
             return super()._execute_module(module_name=name, task_vars=task_vars, **options)
+
+    def _read_shared_options(self, task_vars: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+        """Return the options that ``pc_`` variables set for a role's module in a user's own play."""
+        if not shared_options.is_own_play(task_vars):
+            return {}
+        groups = shared_options.list_action_groups(self._loader, self._task.action)
+        return shared_options.render_shared_options(self._templar, self._loader, task_vars, groups)
 
     def _can_launch(self, task_vars: dict[str, t.Any]) -> bool:
         """Return whether the module runs on the controller, as Ansible's user and with Ansible's Python."""

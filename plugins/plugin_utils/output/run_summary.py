@@ -58,6 +58,7 @@ AFTER_LOST_NAMESPACE_ADVICE = (
 )
 SELECT_CLUSTER_ADVICE = "First check that this run selected the right cluster; see the last warning above."
 NEEDS_NO_CHECK = ("destroy", "drill", "history", "monitoring", "pause", "status")
+ROLES_BEFORE_MEMBERS = ("storage", "config")
 READ_ONLY = ("history", "status")
 # pc_destroy returns one long line. On the screen, each sentence and each kept volume starts a row.
 DESTROY_ROW_END = re.compile(r"(?<=\.) |(?<=\),) ")
@@ -82,6 +83,7 @@ class PlaybookRun:
     ambiguity: str = ""  # why the user may have meant another cluster; empty if the target is clear
     screen_shown: bool = False  # the results' status screens, which have the warnings, were printed
     duration_seconds: float = 0.0
+    role: str = ""  # the role that prints the summary
 
     @property
     def completed_results(self) -> list[Result]:
@@ -370,6 +372,8 @@ def _choose_advice_after_success(run: PlaybookRun, result: Result, warnings: t.S
         return _suggest_step_after_backup(result)
     if run.operation == "destroy" and result.get("kept"):
         return "To list the remaining volumes and backups, run the backup playbook with pc_list_kept=true."
+    if run.role in ROLES_BEFORE_MEMBERS:
+        return "To create or update the members, run the role statefulset."
     if broker_advice := _suggest_step_for_brokers(run, result, warnings):
         return broker_advice
     if run.operation in NEEDS_NO_CHECK:

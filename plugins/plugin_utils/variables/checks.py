@@ -42,6 +42,7 @@ VARIABLES_WITH_CHOICE_OFF = ("pc_content",)  # YAML reads an unquoted off as fal
 PATH_ENDINGS = ("_ca", "_dest", "_file")  # a template can unset a path with false
 
 DEFAULT_HINT = "Correct the value, or remove the variable."
+REQUIRED_HINT = "Set that variable, or the pc_ variable that the playbook of the same name needs."
 HINTS = {
     "dict": """Pass the value as JSON with -e '{"NAME": {"KEY": "VALUE"}}', or in a file with -e @FILE."""
 }
@@ -207,6 +208,9 @@ def check_role_values(
     """Return an error for each variable of a role that has the wrong type, no meaning, or more than one."""
     found = []
     for name, value in sorted(values.items()):
+        if specs[name].get("required") and (input_values.is_unset(value) or value == []):
+            found.append(Refused("bad_input", f"The role {role} needs the variable {name}.", REQUIRED_HINT))
+            continue
         if value is None:
             continue
         try:

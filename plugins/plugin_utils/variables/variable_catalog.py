@@ -85,8 +85,13 @@ class VariableCatalog:
         """
         is_selective = role == "broker" and not is_validated
         skipped = _list_skipped_files(evaluator, "broker_action", "broker_node_off") if is_selective else ()
-        names = filter(self._is_input, unused_variables.list_role_words(role, skipped) & evaluator.names)
-        return evaluator.add_referenced(names, lambda name: name in OPTION_SETS or self._is_input(name))
+        private_prefixes = tuple(f"_{each}_" for each in self.roles)  # of templates in the roles' defaults
+
+        def is_read(name: str) -> bool:
+            return self._is_input(name) or name.startswith(private_prefixes)
+
+        names = filter(is_read, unused_variables.list_role_words(role, skipped) & evaluator.names)
+        return evaluator.add_referenced(names, lambda name: name in OPTION_SETS or is_read(name))
 
     def _is_input(self, name: str) -> bool:
         if name.startswith(variable_checks.INTERNAL_PREFIX):

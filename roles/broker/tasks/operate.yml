@@ -11,7 +11,7 @@
     namespace: "{{ broker_namespace }}"
     name: "{{ broker_name }}"
     profile: "{{ broker_profile }}"
-    adopt: "{{ broker_adopt | default(omit) }}"
+    adopt: "{{ broker_adopt | default(_broker_adopt) }}"
     step_timeout: "{{ broker_step_timeout | default(omit) }}"
     action: "{{ broker_action }}"
     allow_unknown_version: "{{ broker_allow_unknown_version }}"

@@ -10,7 +10,7 @@
         namespace: "{{ config_namespace }}"
         name: "{{ config_name }}"
         profile: "{{ config_profile }}"
-        replicas: "{{ config_replicas | default(omit) }}"
+        replicas: "{{ config_replicas | default(_config_replicas) }}"
         cluster_domain: "{{ config_cluster_domain }}"
         force: "{{ config_force }}"
       register: config_applied

@@ -13,7 +13,7 @@
         stable_seconds: "{{ drain_stable_seconds | default(omit) }}"
         step_timeout: "{{ drain_step_timeout | default(omit) }}"
         wait_patience: "{{ drain_wait_patience | default(omit) }}"
-        max_lag: "{{ drain_max_lag | default(omit) }}"
+        max_lag: "{{ drain_max_lag | default(_drain_max_lag) }}"
         min_free_percent: "{{ drain_min_free_percent | default(omit) }}"
         write_probe: "{{ drain_write_probe }}"
         mqtt_secret: "{{ drain_mqtt_secret | default(omit) }}"

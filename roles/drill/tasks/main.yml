@@ -11,7 +11,7 @@
         profile: "{{ drill_profile }}"
         stable_seconds: "{{ drill_stable_seconds | default(omit) }}"
         step_timeout: "{{ drill_step_timeout | default(omit) }}"
-        max_lag: "{{ drill_max_lag | default(omit) }}"
+        max_lag: "{{ drill_max_lag | default(_drill_max_lag) }}"
         signing_key_file: "{{ drill_signing_key_file | default(omit) }}"
         repository: "{{ drill_repository }}"
         secret: "{{ drill_secret }}"

@@ -11,7 +11,7 @@
         name: "{{ evidence_name }}"
         profile: "{{ evidence_profile }}"
         dest: "{{ evidence_dest }}"
-        tail: "{{ evidence_tail | default(omit) }}"
+        tail: "{{ evidence_tail | default(_evidence_tail) }}"
       register: evidence_archive
   always:
     - name: Save the outcome as a job artifact

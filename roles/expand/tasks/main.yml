@@ -15,7 +15,7 @@
         stable_seconds: "{{ expand_stable_seconds | default(omit) }}"
         step_timeout: "{{ expand_step_timeout | default(omit) }}"
         wait_patience: "{{ expand_wait_patience | default(omit) }}"
-        max_lag: "{{ expand_max_lag | default(omit) }}"
+        max_lag: "{{ expand_max_lag | default(_expand_max_lag) }}"
         broker_size: "{{ expand_broker_size | default(omit) }}"
         receipt_dest: "{{ expand_receipt_dest | default(omit) }}"
       register: expand_grown

@@ -13,10 +13,10 @@
         stable_seconds: "{{ gather_stable_seconds | default(omit) }}"
         step_timeout: "{{ gather_step_timeout | default(omit) }}"
         wait_patience: "{{ gather_wait_patience | default(omit) }}"
-        max_lag: "{{ gather_max_lag | default(omit) }}"
+        max_lag: "{{ gather_max_lag | default(_gather_max_lag) }}"
         snapshot_class: "{{ gather_snapshot_class | default(omit) }}"
         rclone_image: "{{ gather_rclone_image | default(omit) }}"
-        mover_resources: "{{ gather_mover_resources | default(omit) }}"
+        mover_resources: "{{ gather_mover_resources | default(_gather_mover_resources) }}"
         discard_messages: "{{ gather_discard_messages | default(omit) }}"
         receipt_dest: "{{ gather_receipt_dest | default(omit) }}"
       register: gather_result

@@ -13,7 +13,7 @@
         namespace: "{{ hibernate_namespace }}"
         name: "{{ hibernate_name }}"
         profile: "{{ hibernate_profile }}"
-        max_lag: "{{ hibernate_max_lag | default(omit) }}"
+        max_lag: "{{ hibernate_max_lag | default(_hibernate_max_lag) }}"
         wait_patience: "{{ hibernate_wait_patience | default(omit) }}"
       register: hibernate_planned
       check_mode: true
@@ -41,7 +41,7 @@
         stable_seconds: "{{ hibernate_stable_seconds | default(omit) }}"
         step_timeout: "{{ hibernate_step_timeout | default(omit) }}"
         wait_patience: "{{ hibernate_wait_patience | default(omit) }}"
-        max_lag: "{{ hibernate_max_lag | default(omit) }}"
+        max_lag: "{{ hibernate_max_lag | default(_hibernate_max_lag) }}"
         receipt_dest: "{{ hibernate_receipt_dest | default(omit) }}"
       register: hibernate_result
   always:

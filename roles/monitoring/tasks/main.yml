@@ -17,7 +17,7 @@
         enabled: "{{ monitoring_enabled }}"
         dest: "{{ monitoring_dest | default(omit) }}"
         runbook_url: "{{ monitoring_runbook_url | default(omit) }}"
-        selector_labels: "{{ monitoring_selector_labels | default(omit) }}"
+        selector_labels: "{{ monitoring_selector_labels | default(_monitoring_selector_labels) }}"
       register: monitoring_plan
   always:
     - name: Save the outcome as a job artifact

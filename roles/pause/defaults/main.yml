@@ -2,6 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # make reference writes this file from tools/options/table.yml.
-pause_namespace: robustmq
-pause_name: placement-center
-pause_on: true
+pause_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
+pause_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
+pause_on: "{{ pc_paused | default('') | robustmq.placement_center.given(true) }}"

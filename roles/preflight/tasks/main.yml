@@ -11,7 +11,7 @@
         namespace: "{{ preflight_namespace }}"
         name: "{{ preflight_name }}"
         profile: "{{ preflight_profile }}"
-        replicas: "{{ preflight_replicas | default(omit) }}"
+        replicas: "{{ preflight_replicas | default(_preflight_replicas) }}"
         cluster_domain: "{{ preflight_cluster_domain }}"
         adopt: "{{ preflight_adopt }}"
         force: "{{ preflight_force }}"

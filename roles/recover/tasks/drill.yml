@@ -10,9 +10,9 @@
     profile: "{{ recover_profile }}"
     stable_seconds: "{{ recover_stable_seconds | default(omit) }}"
     step_timeout: "{{ recover_step_timeout | default(omit) }}"
-    max_lag: "{{ recover_max_lag | default(omit) }}"
+    max_lag: "{{ recover_max_lag | default(_recover_max_lag) }}"
     signing_key_file: "{{ recover_signing_key_file | default(omit) }}"
     rclone_image: "{{ recover_rclone_image | default(omit) }}"
-    mover_resources: "{{ recover_mover_resources | default(omit) }}"
+    mover_resources: "{{ recover_mover_resources | default(_recover_mover_resources) }}"
     scratch: "{{ recover_scratch | default(omit) }}"
   register: recover_drilled

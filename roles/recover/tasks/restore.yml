@@ -14,9 +14,9 @@
     admin_secret: "{{ recover_admin_secret | default(omit) }}"
     stable_seconds: "{{ recover_stable_seconds | default(omit) }}"
     step_timeout: "{{ recover_step_timeout | default(omit) }}"
-    max_lag: "{{ recover_max_lag | default(omit) }}"
+    max_lag: "{{ recover_max_lag | default(_recover_max_lag) }}"
     signing_key_file: "{{ recover_signing_key_file | default(omit) }}"
     rclone_image: "{{ recover_rclone_image | default(omit) }}"
-    mover_resources: "{{ recover_mover_resources | default(omit) }}"
+    mover_resources: "{{ recover_mover_resources | default(_recover_mover_resources) }}"
     receipt_dest: "{{ recover_receipt_dest | default(omit) }}"
   register: recover_restored

@@ -10,6 +10,6 @@
     stable_seconds: "{{ recover_stable_seconds | default(omit) }}"
     step_timeout: "{{ recover_step_timeout | default(omit) }}"
     wait_patience: "{{ recover_wait_patience | default(omit) }}"
-    max_lag: "{{ recover_max_lag | default(omit) }}"
+    max_lag: "{{ recover_max_lag | default(_recover_max_lag) }}"
     receipt_dest: "{{ recover_receipt_dest | default(omit) }}"
   register: recover_rolled_back

@@ -12,11 +12,11 @@
         stable_seconds: "{{ restart_stable_seconds | default(omit) }}"
         step_timeout: "{{ restart_step_timeout | default(omit) }}"
         wait_patience: "{{ restart_wait_patience | default(omit) }}"
-        max_lag: "{{ restart_max_lag | default(omit) }}"
+        max_lag: "{{ restart_max_lag | default(_restart_max_lag) }}"
         min_free_percent: "{{ restart_min_free_percent | default(omit) }}"
         write_probe: "{{ restart_write_probe }}"
         mqtt_secret: "{{ restart_mqtt_secret | default(omit) }}"
-        ordinal: "{{ restart_ordinal | default(omit) }}"
+        ordinal: "{{ restart_ordinal | default(_restart_ordinal) }}"
         receipt_dest: "{{ restart_receipt_dest | default(omit) }}"
       register: restart_result
   always:

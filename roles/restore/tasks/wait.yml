@@ -6,7 +6,7 @@
     namespace: "{{ restore_namespace }}"
     name: "{{ restore_name }}"
     profile: "{{ restore_profile }}"
-    max_lag: "{{ restore_max_lag | default(omit) }}"
+    max_lag: "{{ restore_max_lag | default(_restore_max_lag) }}"
     wait_timeout: "{{ restore_step_timeout }}"
     wait_patience: 15
   register: restore_health

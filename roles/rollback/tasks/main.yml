@@ -15,7 +15,7 @@
         stable_seconds: "{{ rollback_stable_seconds | default(omit) }}"
         step_timeout: "{{ rollback_step_timeout | default(omit) }}"
         wait_patience: "{{ rollback_wait_patience | default(omit) }}"
-        max_lag: "{{ rollback_max_lag | default(omit) }}"
+        max_lag: "{{ rollback_max_lag | default(_rollback_max_lag) }}"
         min_free_percent: "{{ rollback_min_free_percent | default(omit) }}"
         write_probe: "{{ rollback_write_probe }}"
         mqtt_secret: "{{ rollback_mqtt_secret | default(omit) }}"

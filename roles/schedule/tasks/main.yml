@@ -8,9 +8,9 @@
         # make reference writes the remaining options of pc_schedule.
         namespace: "{{ schedule_namespace }}"
         name: "{{ schedule_name }}"
-        network_policy: "{{ schedule_network_policy | default(omit) }}"
-        http_clients: "{{ schedule_http_clients | default(omit) }}"
-        schedules: "{{ schedule_schedules | default(omit) }}"
+        network_policy: "{{ schedule_network_policy | default(_schedule_network_policy) }}"
+        http_clients: "{{ schedule_http_clients | default(_schedule_http_clients) }}"
+        schedules: "{{ schedule_schedules | default(_schedule_schedules) }}"
         image: "{{ schedule_image | default(omit) }}"
         time_zone: "{{ schedule_time_zone | default(omit) }}"
         pushgateway_image: "{{ schedule_pushgateway_image | default(omit) }}"

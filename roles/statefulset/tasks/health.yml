@@ -15,6 +15,6 @@
     stable_seconds: "{{ statefulset_stable_seconds }}"
     wait_timeout: "{{ statefulset_wait_timeout }}"
     wait_patience: "{{ statefulset_wait_patience | default(omit) }}"
-    max_lag: "{{ statefulset_max_lag | default(omit) }}"
+    max_lag: "{{ statefulset_max_lag | default(_statefulset_max_lag) }}"
     min_free_percent: "{{ statefulset_min_free_percent }}"
   register: statefulset_health

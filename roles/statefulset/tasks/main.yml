@@ -37,7 +37,7 @@
         namespace: "{{ statefulset_namespace }}"
         name: "{{ statefulset_name }}"
         profile: "{{ statefulset_profile }}"
-        replicas: "{{ statefulset_replicas | default(omit) }}"
+        replicas: "{{ statefulset_replicas | default(_statefulset_replicas) }}"
         cluster_domain: "{{ statefulset_cluster_domain }}"
         storage: "{{ statefulset_storage | default(statefulset_storage_plan.get('options', omit)) }}"
         config: >-
@@ -46,7 +46,7 @@
         statefulset: "{{ statefulset_options }}"
         force: "{{ statefulset_storage_plan.get('force') or statefulset_config_plan.get('force') or statefulset_force }}"
         adopt: "{{ statefulset_adopt }}"
-        allow_unknown_version: "{{ upgrade_allow_unknown_version | default(omit) }}"
+        allow_unknown_version: "{{ upgrade_allow_unknown_version | default(_statefulset_upgrade_allow_unknown_version) }}"
         stage: true
         wait_timeout: 0  # the members of a new cluster are started below, where a failure leaves evidence
         wait_patience: "{{ statefulset_wait_patience | default(omit) }}"

@@ -6,7 +6,7 @@
     namespace: "{{ statefulset_namespace }}"
     name: "{{ statefulset_name }}"
     profile: "{{ statefulset_profile }}"
-    replicas: "{{ statefulset_replicas | default(omit) }}"
+    replicas: "{{ statefulset_replicas | default(_statefulset_replicas) }}"
     cluster_domain: "{{ statefulset_cluster_domain }}"
     statefulset: "{{ statefulset_options if statefulset_applied.unguarded | length > 0 else omit }}"
     force: "{{ statefulset_force }}"

@@ -9,14 +9,14 @@
         name: "{{ statefulset_name }}"
         profile: "{{ statefulset_profile }}"
         template: "{{ statefulset_applied.template }}"
-        max_lag: "{{ statefulset_max_lag | default(omit) }}"
+        max_lag: "{{ statefulset_max_lag | default(_statefulset_max_lag) }}"
         min_free_percent: "{{ statefulset_min_free_percent }}"
         keep_lease: true  # no other operation may start before the members run the staged template
         # These variables of the upgrade role apply here too, like those of the steps below.
-        allow_downgrade: "{{ upgrade_allow_downgrade | default(omit) }}"
-        allow_unknown_version: "{{ upgrade_allow_unknown_version | default(omit) }}"
-        bring_image: "{{ upgrade_bring_image | default(omit) }}"
-        image_timeout: "{{ upgrade_image_timeout | default(omit) }}"
+        allow_downgrade: "{{ upgrade_allow_downgrade | default(_statefulset_upgrade_allow_downgrade) }}"
+        allow_unknown_version: "{{ upgrade_allow_unknown_version | default(_statefulset_upgrade_allow_unknown_version) }}"
+        bring_image: "{{ upgrade_bring_image | default(_statefulset_upgrade_bring_image) }}"
+        image_timeout: "{{ upgrade_image_timeout | default(_statefulset_upgrade_image_timeout) }}"
       register: statefulset_staged
 
     - name: Update the members

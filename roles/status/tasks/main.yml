@@ -19,7 +19,7 @@
         namespace: "{{ status_namespace }}"
         name: "{{ status_name }}"
         profile: "{{ status_profile }}"
-        max_lag: "{{ status_max_lag | default(omit) }}"
+        max_lag: "{{ status_max_lag | default(_status_max_lag) }}"
         min_free_percent: "{{ status_min_free_percent | default(omit) }}"
         measure_timeout: "{{ status_measure_timeout }}"
         content: "{{ status_content | default(omit) }}"
@@ -29,7 +29,7 @@
         backup_max_age: "{{ status_backup_max_age | default(omit) }}"
         proof_max_age: "{{ status_proof_max_age | default(omit) }}"
         repository: "{{ status_repository | default(omit) }}"
-        probe: "{{ status_probe | default(omit) }}"
+        probe: "{{ status_probe | default(_status_probe) }}"
         must_pass: "{{ status_must_pass }}"
       register: status_health
 

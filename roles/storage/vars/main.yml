@@ -6,7 +6,7 @@ storage_options:
   name: "{{ storage_class }}"
   # make reference writes the remaining options of pc_apply.storage.
   provisioner: "{{ storage_provisioner }}"
-  parameters: "{{ storage_parameters | default(omit) }}"
+  parameters: "{{ storage_parameters | default(_storage_parameters) }}"
   reclaim_policy: "{{ storage_reclaim_policy | default(omit) }}"
   require_driver: "{{ storage_require_driver }}"
   expandable: "{{ storage_expandable }}"

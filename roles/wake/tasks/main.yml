@@ -14,7 +14,7 @@
         stable_seconds: "{{ wake_stable_seconds | default(omit) }}"
         step_timeout: "{{ wake_step_timeout | default(omit) }}"
         wait_patience: "{{ wake_wait_patience | default(omit) }}"
-        max_lag: "{{ wake_max_lag | default(omit) }}"
+        max_lag: "{{ wake_max_lag | default(_wake_max_lag) }}"
         receipt_dest: "{{ wake_receipt_dest | default(omit) }}"
       register: wake_result
   always:

@@ -42,6 +42,7 @@ def test_new_option_table_entry_generates_the_playbook_variable_role_argument_an
     changed = list_outdated(render_option_files(table))
     assert 'pause_note: "{{ pc_note ' in changed.pop("playbooks/vars/names.yml")
     assert "pause_note:" in changed.pop("roles/pause/meta/argument_specs.yml")
+    assert 'pause_note: "{{ pc_note ' in changed.pop("roles/pause/defaults/main.yml")
     assert 'note: "{{ pause_note | default(omit) }}"' in changed.pop("roles/pause/tasks/main.yml")
     assert changed == {}
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import pathlib
+import re
 import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -77,7 +78,7 @@ def test_fleet_playbook_passes_the_same_health_check_options_as_the_status_role(
     task = yaml.safe_load((ROOT / "roles/status/tasks/main.yml").read_text())[-1]["block"][0]
     handled_elsewhere = {"namespace", "name", "must_pass", "show", "metrics_dest"}
     assert {name: str(value) for name, value in names["pc_shared_fleet_health"].items()} == {
-        name: str(value).replace(" | default(omit)", "")
+        name: re.sub(r" \| default\(\w+\)", "", str(value))
         for name, value in task["robustmq.placement_center.pc_health"].items()
         if name not in handled_elsewhere
     }
