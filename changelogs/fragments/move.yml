@@ -8,3 +8,11 @@ minor_changes:
   - The manual has a complete ``site.yml``, on the page "Use the roles in your own play".
 bugfixes:
   - storage, config - the summary no longer advises connecting brokers before any member exists.
+  - restore, drill - a Longhorn backup (``bak://``) no longer counts as lost when the nodes of its volumes are gone.
+  - deploy - rejects minikube's default StorageClass for a new cluster on several nodes, where a member that moves would not find its data.
+  - deploy, backup - the hints for a folder that minikube's provisioner does not delete name the commands that remove it.
+  - deploy - no longer takes IBM's file storage as the default StorageClass, and no longer rejects a block volume because of its StorageClass's name.
+  - The check that a member's new pod can be scheduled applies ``matchFields``.
+  - status - fails with ``clients_not_measured`` if ``pc_status_probe=true`` can send no test message. It only warned.
+  - rollback - the summary says to undo the change in your variables too.
+  - broker - the summary reports a new superuser password and a restart.

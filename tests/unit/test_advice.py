@@ -48,6 +48,7 @@ KUBECTL = {
     ("cordon", "{}"): False,
     ("patch", "cronjob"): True,
     ("create", "secret"): True,
+    ("delete", "pv"): False,
     ("delete", "secret"): True,
     ("delete", "storageclass"): False,
     ("delete", "validatingadmissionpolicybinding"): False,

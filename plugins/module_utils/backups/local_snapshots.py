@@ -26,9 +26,18 @@ TOPOLVM_DRIVER = "topolvm.io"
 ZFS_DRIVER = "zfs.csi.openebs.io"  # for manifests that name no node
 
 
+def _is_in_longhorn_backup_target(volume: Volume) -> bool:
+    return volume.location.handle.startswith(LONGHORN_BACKUP_HANDLE_PREFIX)
+
+
+def find_storing_node(volume: Volume) -> NodeLabel:
+    """Return the label of the only node that stores a volume's copy; empty if there is no such node."""
+    return {} if _is_in_longhorn_backup_target(volume) else dict(volume.location.node)
+
+
 def index_node_labels(manifest: Manifest) -> dict[int, NodeLabel]:
     """Return the node of each snapshot that a single node stores, by the ordinal of its volume."""
-    return {each.source.ordinal: dict(each.location.node) for each in manifest.volumes if each.location.node}
+    return {each.source.ordinal: node for each in manifest.volumes if (node := find_storing_node(each))}
 
 
 def is_inside_longhorn_volume(volume: Volume) -> bool:
@@ -39,15 +48,14 @@ def is_inside_longhorn_volume(volume: Volume) -> bool:
 def depends_on_source_volume(volume: Volume) -> bool:
     """Return whether a volume's copy is a snapshot that shares its storage with the source volume."""
     is_zfs = volume.location.driver == ZFS_DRIVER
-    return is_zfs or is_inside_longhorn_volume(volume) or bool(volume.location.node)
+    return is_zfs or is_inside_longhorn_volume(volume) or bool(find_storing_node(volume))
 
 
 def can_grow_on_restore(volume: Volume) -> bool:
     """Return whether a volume's copy is known to restore to a larger volume than the original."""
-    location = volume.location
-    if location.handle.startswith(LONGHORN_BACKUP_HANDLE_PREFIX):
+    if _is_in_longhorn_backup_target(volume):
         return False
-    return location.driver == TOPOLVM_DRIVER or not depends_on_source_volume(volume)
+    return volume.location.driver == TOPOLVM_DRIVER or not depends_on_source_volume(volume)
 
 
 def is_at_risk_if_deleted(manifest: Manifest, persistent_volume: Object) -> bool:
@@ -55,6 +63,7 @@ def is_at_risk_if_deleted(manifest: Manifest, persistent_volume: Object) -> bool
     return any(
         volume.source.volume == persistent_volume["metadata"]["name"]
         and volume.storage_method == "snapshot"
+        and not _is_in_longhorn_backup_target(volume)
         and (depends_on_source_volume(volume) or locations.find_node_label(persistent_volume))
         for volume in manifest.volumes
     )

@@ -818,9 +818,9 @@ HINT_BY_CODE = {
         "broker."
     ),
     "clients_not_measured": (
-        "To send MQTT test messages, the run needs a running broker and the Python package paho-mqtt. For"
-        " a broker in another namespace, the account also needs the Role in "
-        "``docs/permissions/operator.yml`` there. To use other MQTT credentials, set ``pc_mqtt_secret``."
+        "To send MQTT test messages, the run needs a running broker, the Python package paho-mqtt, and "
+        "the Role in ``docs/permissions/operator.yml`` in the broker's namespace. To use other MQTT "
+        "credentials, set ``pc_mqtt_secret``."
     ),
     "write_lost": (
         "Stop all writes, keep every volume, and do not restart any member. Run the ``status`` playbook, "

@@ -214,6 +214,9 @@ class Deployment(BrokerOperation):
         warnings += _check_sizes(ctx, self.members, self._desired, self.size, self._needs_start)
         ctx.warnings.extend(sizing.format_warnings(warnings))
         connection, summary = describe_connection(ctx, services, self._login.login.username)
+        if self._current:  # what clients notice
+            notable = {*self._login.describe(), lifecycle.describe_restart(self._current.name)}
+            summary = label_steps(ctx, [line for line in lines if line in notable]) + summary
         changes = (*services.differing, *self._differing)
         return {
             "diff": [build_diff(each.current, each.dry_run_result) for each in changes],

@@ -83,7 +83,7 @@ def list_schedulable_nodes(
         node
         for node in nodes
         if matches_selector(node_selector, _get_labels(node))
-        and _matches_node_affinity(node, required_affinity)
+        and _matches_node_affinity(node, required_affinity, compares_name=True)
     ]
     crowded = _find_nodes_barred_by_spread_rules(pod, eligible, peer_nodes)
     return [
@@ -153,7 +153,7 @@ def _find_nodes_barred_by_spread_rules(
 def can_mount_volume(node: Object, volume: Object | None) -> bool:
     """Return whether the node satisfies the PersistentVolume's node affinity."""
     required_affinity = ((volume or {}).get("spec", {}).get("nodeAffinity") or {}).get("required") or {}
-    return _matches_node_affinity(node, required_affinity)
+    return _matches_node_affinity(node, required_affinity, compares_name=False)  # like the scheduler
 
 
 def describe_volume_location(volume: Object | None) -> str:
@@ -181,9 +181,18 @@ def describe_volume_location(volume: Object | None) -> str:
     )
 
 
-def _matches_node_affinity(node: Object, required_affinity: Object) -> bool:
+def _matches_node_affinity(node: Object, required_affinity: Object, compares_name: bool) -> bool:
+    """Return whether a term selects the node. ``compares_name`` also applies the terms' ``matchFields``."""
     terms = required_affinity.get("nodeSelectorTerms") or ()
-    return not terms or any(_matches_selector_term(term, _get_labels(node)) for term in terms)
+    return not terms or any(
+        _matches_selector_term(term, _get_labels(node)) and (not compares_name or _matches_name(term, node))
+        for term in terms
+    )
+
+
+def _matches_name(term: Object, node: Object) -> bool:
+    fields = {"metadata.name": node["metadata"]["name"]}
+    return matches_selector({"matchExpressions": term.get("matchFields") or []}, fields)
 
 
 def _matches_selector_term(term: Object, labels: t.Mapping[str, str]) -> bool:

@@ -10,6 +10,7 @@ import typing as t
 from ..base.aliases import Object, Options
 from ..base.errors import Refused
 from ..k8s.option_validation import stringify_values
+from ..k8s.storage.locations import MINIKUBE_PROVISIONER
 from . import ebs_parameters
 from .ebs_parameters import ALL_EBS_PROVISIONERS, AUTO_MODE_DRIVER, EBS_DRIVER, IN_TREE_PROVISIONER
 
@@ -20,8 +21,13 @@ BETA_DEFAULT_CLASS_ANNOTATION = (
 # Kubernetes does not record that a StorageClass is a shared file system, so these words must show it.
 SHARED_FILE_SYSTEM_PATTERN = re.compile(
     r"\b(nfs\w*|smb|cifs|efs|fsx|filestore|nas|nasplugin|cephfs|glusterfs|lustre|beegfs|juicefs|seaweedfs"
-    r"|manila|quobyte|gcsfuse|s3|azure-file|(file|blob)\.csi\.azure)\b",
+    r"|manila|quobyte|gcsfuse|s3|azure-file|ibmc-file|(file|blob)\.csi\.azure)\b",
     re.IGNORECASE,
+)
+# The names of these drivers' StorageClasses do not count: MetaKube's for Cinder contains "quobyte".
+BLOCK_PROVISIONERS = (
+    *ALL_EBS_PROVISIONERS,
+    *("cinder.csi.openstack.org", "kubernetes.io/cinder", "disk.csi.azure.com", "pd.csi.storage.gke.io"),
 )
 PROTOCOL_PARAMETERS = ("fstype", "csi.storage.k8s.io/fstype", "protocol", "backendtype")  # in lower case
 
@@ -105,6 +111,8 @@ def is_default_class(storage_class: Object) -> bool:
 
 def is_shared_file_system(storage_class: Object) -> bool:
     """Return whether the name, the provisioner or the settings are those of NFS or a similar system."""
+    if storage_class["provisioner"] in BLOCK_PROVISIONERS:
+        return False
     parameters = storage_class.get("parameters") or {}
     texts = (
         storage_class["metadata"]["name"],
@@ -113,6 +121,20 @@ def is_shared_file_system(storage_class: Object) -> bool:
         *(value for key, value in parameters.items() if key.lower() in PROTOCOL_PARAMETERS),
     )
     return any(map(SHARED_FILE_SYSTEM_PATTERN.search, texts))
+
+
+def check_class_fits_nodes(storage_class: Object | None, node_count: int) -> t.Iterator[Refused]:
+    """Yield an error if a member that moves to another node would lose sight of its volume's data."""
+    if storage_class and storage_class["provisioner"] == MINIKUBE_PROVISIONER and node_count > 1:
+        text = (
+            f"Cannot use StorageClass {storage_class['metadata']['name']} on {node_count} nodes: its volumes"
+            " are folders without a node affinity, so a member on another node would not find its data."
+        )
+        hint = (
+            "Run ``minikube addons enable csi-hostpath-driver``, and select its StorageClass with"
+            " ``-e pc_storage_class=csi-hostpath-sc -e pc_storage_class_managed=false``."
+        )
+        yield Refused("bad_input", text, hint)
 
 
 def check_storage_class(

@@ -4,6 +4,8 @@
 - name: Roll back and report the result
   vars:
     rollback_results: ["{{ rollback_steps | default({}) }}"]
+    rollback_variables_note: >-
+      Undo the change in your variables too, such as the new image. Otherwise the next run of deploy or upgrade applies that change again.
   block:
     - name: Roll back the members
       robustmq.placement_center.pc_rollback:
@@ -54,6 +56,7 @@
         artifact: *artifact
         results: "{{ rollback_results }}"
         notes:
+          - "{{ rollback_variables_note if (rollback_steps | default({})).changes | default([]) else '' }}"
           - >-
             {{ evidence_note | default('') if rollback_steps | default({}) is failed and not ansible_check_mode
                and rollback_evidence | robustmq.placement_center.given(true) else '' }}

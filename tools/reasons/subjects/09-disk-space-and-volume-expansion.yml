@@ -37,7 +37,7 @@ codes:
     meaning: |
       Warning. The kubelet has no statistics for a member's volume, for one of two reasons:
 
-      - The volume is a ``hostPath`` directory, as on k3s, kind and minikube. Its free space is never checked.
+      - The volume is a ``hostPath`` directory, as on kind and minikube. Its free space is never checked.
       - The CSI driver has reported no statistics ten minutes after the volume was mounted. If you set ``pc_min_free_percent`` above 0, this becomes the
         error ``free_space_unknown``.
 

@@ -109,11 +109,12 @@ codes:
   clients_not_measured:
     meaning: |
       A warning: the operation could not send MQTT test messages, or not to every member (see :doc:`client_probe`). The operation continued.
+      ``status`` with ``pc_status_probe=true`` fails if it can send none.
 
-      *To confirm:* The warning names the cause.
+      *To confirm:* The message names the cause.
     hint: >-
-      To send MQTT test messages, the run needs a running broker and the Python package paho-mqtt. For a broker in another namespace, the account
-      also needs the Role in ``docs/permissions/operator.yml`` there. To use other MQTT credentials, set ``pc_mqtt_secret``.
+      To send MQTT test messages, the run needs a running broker, the Python package paho-mqtt, and the Role in ``docs/permissions/operator.yml``
+      in the broker's namespace. To use other MQTT credentials, set ``pc_mqtt_secret``.
   write_lost:
     meaning: |
       The cluster acknowledged one of the operation's test writes and then lost it. Your clients' writes may have been lost too.

@@ -18,6 +18,9 @@ from ...base.errors import Refused
 NodeLabel: t.TypeAlias = "dict[str, str]"  # the one label that selects a node; empty for no particular node
 # Such as kubernetes.io/hostname, topology.topolvm.io/node and openebs.io/nodeid, but no zone or region.
 _NODE_KEY_PATTERN = re.compile(r"(host|node)-?(name|id)?$", re.IGNORECASE)
+PROVISIONER_ANNOTATION = "pv.kubernetes.io/provisioned-by"
+MINIKUBE_PROVISIONER = "k8s.io/minikube-hostpath"
+_MINIKUBE_FOLDER_PATTERN = re.compile(r"/tmp/hostpath-provisioner/[a-z0-9-]+/[a-z0-9][a-z0-9.-]*")
 
 
 def _read_allowed_values(volume: Object) -> dict[str, set[str]]:
@@ -93,7 +96,7 @@ def list_volumes_sharing_folder(volume: Object, volumes: t.Iterable[Object]) -> 
 def may_reuse_folders(volume: Object) -> bool:
     """Return whether the volume's provisioner may give two volumes one folder."""
     metadata, folder = volume["metadata"], get_folder(volume)
-    is_provisioned = "pv.kubernetes.io/provisioned-by" in (metadata.get("annotations") or {})
+    is_provisioned = PROVISIONER_ANNOTATION in (metadata.get("annotations") or {})
     return bool(folder) and is_provisioned and metadata["name"] not in folder
 
 
@@ -105,6 +108,21 @@ def is_named_after_pvc(volume: Object, namespace: str, pvc_name: str) -> bool:
         return bool(re.search(f"[/_-]{re.escape(name)}([/_-]|$)", folder))
 
     return may_reuse_folders(volume) and has_part(pvc_name) and (has_part(namespace) or not has_part(owner))
+
+
+def format_manual_removal(volume: Object) -> str:
+    """Return the commands that delete a volume of minikube's provisioner; empty for any other volume.
+
+    That provisioner never deletes a volume from before minikube's last start.
+    """
+    metadata = volume["metadata"]
+    if (metadata.get("annotations") or {}).get(PROVISIONER_ANNOTATION) != MINIKUBE_PROVISIONER:
+        return ""
+    if not _MINIKUBE_FOLDER_PATTERN.fullmatch(folder := get_folder(volume)):
+        return ""
+    return (
+        f"run ``minikube ssh -- sudo rm -r {folder}``, and only then ``kubectl delete pv {metadata['name']}``"
+    )
 
 
 def check_folders_are_free(
@@ -122,9 +140,12 @@ def check_folders_are_free(
                     f"Cannot create PVC {pvc_name}: its provisioner would give it the folder"
                     f" {get_folder(volume)}, which contains the data of PersistentVolume {name}."
                 )
+                removal = format_manual_removal(volume) or (
+                    f"run ``robustmq.placement_center.backup`` with ``pc_delete_kept={name}``"
+                )
                 hint = (
-                    "If you no longer need that data, delete it: run ``robustmq.placement_center.backup``"
-                    f" with ``pc_delete_kept={name}``. Otherwise use another namespace or StorageClass."
+                    f"If you no longer need that data, {removal}. Otherwise use another namespace or"
+                    " StorageClass."
                 )
                 yield Refused("folder_shared", text, hint)
 

@@ -255,6 +255,8 @@ class _KeptStorage:
             describe_wait(text)
             if status["phase"] == "Failed":
                 break
+        if removal := locations.format_manual_removal(left[0]):
+            raise TimedOut(text, f"minikube deletes no volume from before its last start, so {removal}.")
         raise TimedOut(
             text,
             "Check the PersistentVolume's Events. If the volume has no provisioner to delete it, delete"

@@ -360,6 +360,8 @@ def _check_statefulset_preconditions(
     if statefulset is None and not facts.orphaned_pods:
         yield from leftover_volumes.check_leftover_storage(cluster, facts.pvcs, facts.leftover_volumes)
         new_pvcs = [name for name in cluster.pvcs if name not in facts.pvcs]
+        if len(new_pvcs) == cluster.replicas:
+            yield from storage_class.check_class_fits_nodes(facts.storage_class, len(facts.nodes or ()))
         yield from locations.check_folders_are_free(
             facts.volumes, cluster.namespace, new_pvcs, pvc_spec["storageClassName"]
         )

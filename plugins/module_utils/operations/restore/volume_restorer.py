@@ -17,7 +17,7 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 
-from ...backups import methods
+from ...backups import local_snapshots, methods
 from ...base.aliases import Object
 from ...base.errors import Conflict, Forbidden, PcError, Refused
 from ...copies import jobs, verification
@@ -119,7 +119,7 @@ class VolumeRestorer:
         self.job_runner.waiter.check()
         pvc_name = journal.staging_pvc_name(ordinal)
         volume = self.manifest.find_volume_for_member(ordinal)
-        affinity = locations.build_node_affinity(dict(volume.location.node)) or affinity
+        affinity = locations.build_node_affinity(local_snapshots.find_storing_node(volume)) or affinity
         if not journal.like.name_suffix:
             self._raise_if_name_was_used(journal.namespace, pvc_name)
         with contextlib.suppress(Conflict):

@@ -61,7 +61,8 @@ class MqttStatus(t.NamedTuple):
 
     def describe(self) -> list[str]:
         """Return the lines for the status screen."""
-        lines = [f"MQTT messages: {_FLOW_TEXTS[self.messages_flow]}"]
+        has_probe_failed = self.messages_flow is None and bool(self.problems)
+        lines = [f"MQTT messages: {'NOT tested' if has_probe_failed else _FLOW_TEXTS[self.messages_flow]}"]
         if listeners := self.details.get("broker_listeners"):
             states = (f"{name} {_LISTENER_TEXTS[is_serving]}" for name, is_serving in listeners.items())
             lines.append(f"MQTT listeners: {', '.join(states)}")
@@ -136,10 +137,8 @@ def _check_through_members(
     status, probe = MqttStatus(warnings, problems, failed_writes=failed_writes), None
     if ctx.params["probe"] and not ctx.check_mode:
         probe, reason = _run_probe(ctx, observation, mqtt)
-        if reason and reason.code == "clients_not_measured":
-            status.warnings.append(reason)
-        else:
-            status.problems.extend([reason] if reason else [])
+        status.problems.extend([reason] if reason else [])
+        if reason is None or reason.code != "clients_not_measured":
             status = status._replace(messages_flow=reason is None)
     if broker is None or not broker.is_ready:
         return status

@@ -326,7 +326,8 @@ def _build_result_or_fail(
 
     :param details: further result keys.
     :param notes: further lines for the end of the screen.
-    :raises Refused: ``must_pass`` is set, and the cluster is not healthy. The error carries the result.
+    :raises Refused: ``must_pass`` is set, and the cluster is not healthy. Or the requested probe could not
+        run. The error carries the result.
     """
     observation, _health = wait_result.last_observation
     note_lines = [{"text": sanitize_line(text), "state": "note"} for text in notes]
@@ -340,7 +341,8 @@ def _build_result_or_fail(
         "waited_seconds": round(wait_result.elapsed_seconds, 1),
         **report.build_health_result(observation, health),
     }
-    if params["must_pass"] and not (wait_result.is_stable and health.healthy):
+    is_probe_missing = any(reason.code == "clients_not_measured" for reason in health.reasons)
+    if is_probe_missing or (params["must_pass"] and not (wait_result.is_stable and health.healthy)):
         reasons = health.reasons or (
             Reason("not_stable", "The cluster did not stay healthy for long enough."),
         )

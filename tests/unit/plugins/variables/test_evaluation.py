@@ -156,7 +156,7 @@ def test_every_role_checks_its_variables_before_ansibles_validation(tmp_path):
 @pytest.mark.parametrize(
     "role, variables, name",
     [
-        ("broker", {"broker_expose": {"source_ranges": [MISSING]}}, "broker_expose"),
+        ("broker", {"broker_expose": {"source_ranges": [MISSING]}, "broker_users": []}, "broker_expose"),
         ("broker", {"broker_users": "{{ pc_broker_users | default([]) }}"}, "pc_broker_users"),
         ("statefulset", {"upgrade_image_timeout": MISSING}, "upgrade_image_timeout"),
     ],

@@ -22,11 +22,12 @@ from tests.support.messages import mentions
 RECORDED, ROW = load_manifest("a47eda2e/v0_4", "backup")
 
 
-def build_manifest(caught_up=(1, 2, 3)):
+def build_manifest(caught_up=(1, 2, 3), **snapshot_fields):
     """Return a manifest whose snapshots are on the nodes node-1 to node-3, and the broker's on node-101."""
     manifest = to_stored_fields(RECORDED)
     for volume in (manifest, *manifest["others"]):
         volume["data"]["snapshot"]["node"] = {"openebs.io/nodeid": f"node-{volume['source']['ordinal']}"}
+        volume["data"]["snapshot"] |= snapshot_fields
     manifest["layout"] |= {
         "log_ends": {str(each): {group: [50, 50] for group in manifest["groups"]} for each in (1, 2, 3)},
         "caught_up": list(caught_up),
@@ -65,3 +66,13 @@ def test_only_a_backup_that_failed_to_copy_a_ready_broker_satisfies_no_age_limit
 def test_age_limit_warns_if_every_recent_backup_is_incomplete(complete, codes):
     rows = [ROW | {"age_seconds": 60, "complete": each} for each in complete]
     assert [each.code for each in catalog.warn_if_recent_backups_are_incomplete(rows, 24)] == codes
+
+
+@pytest.mark.parametrize("handle, is_on_node", [("bak://volume/backup", False), ("snap://volume/one", True)])
+def test_snapshot_in_longhorns_backup_target_needs_neither_its_node_nor_its_volume(handle, is_on_node):
+    manifest = build_manifest(handle=handle)
+    rule = {"key": "kubernetes.io/hostname", "operator": "In", "values": ["node-1"]}
+    affinity = {"required": {"nodeSelectorTerms": [{"matchExpressions": [rule]}]}}
+    source = {"metadata": {"name": manifest.source.volume}, "spec": {"nodeAffinity": affinity}}
+    assert bool(local_snapshots.index_node_labels(manifest)) is is_on_node
+    assert local_snapshots.is_at_risk_if_deleted(manifest, source) is is_on_node

@@ -247,3 +247,14 @@ def test_only_members_below_the_partition_lack_the_toleration_of_a_staged_templa
     observation = Observer(t.cast(t.Any, TaintedApi(partition)), "ns", NAME, PROFILE).observe()
     assert set(observation.unschedulable_reasons) == set(range(partition))
     assert not observation.displaced_ordinals
+
+
+@pytest.mark.parametrize("operator, expected", [("In", ["one"]), ("NotIn", ["two"])])
+def test_match_fields_restrict_a_pod_but_not_a_volume(operator: str, expected: list[str]) -> None:
+    nodes = [build_node_object("one"), build_node_object("two")]
+    rule = {"key": "metadata.name", "operator": operator, "values": ["one"]}
+    terms = {"nodeSelectorTerms": [{"matchFields": [rule]}]}
+    pod = build_pod_on_node(affinity={"nodeAffinity": {scheduling.REQUIRED_AFFINITY_FIELD: terms}})
+    assert scheduling.list_schedulable_nodes(pod, None, nodes, ()) == expected
+    volume = {"spec": {"nodeAffinity": {"required": terms}}}
+    assert scheduling.list_schedulable_nodes(build_pod_on_node(), volume, nodes, ()) == ["one", "two"]

@@ -91,3 +91,12 @@ def test_new_pvc_is_refused_only_if_it_would_get_an_existing_folder(volume, name
 def test_zonal_disk_does_not_count_as_a_volume_of_one_node(key, values, is_node):
     label = locations.find_node_label(build_volume("pvc-a1", affinity={key: values}))
     assert label == ({key: "a"} if is_node else {})
+
+
+@pytest.mark.parametrize(
+    "path, command",
+    [(MINIKUBE, f"minikube ssh -- sudo rm -r {MINIKUBE}"), ("/srv/mq/data-pc-1", "pc_delete_kept=pvc-a1")],
+)
+def test_hint_for_a_taken_folder_of_minikube_removes_the_folder_itself(path, command):
+    (error,) = locations.check_folders_are_free([build_volume("pvc-a1", path)], "mq", ["data-pc-1"], None)
+    assert command in error.hint

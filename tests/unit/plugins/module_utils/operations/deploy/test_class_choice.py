@@ -102,6 +102,8 @@ def test_unusable_default_class_is_not_chosen_and_the_cause_is_named(classes, wo
         ("filestore.csi.storage.gke.io", {}, True),
         ("rook-ceph.cephfs.csi.ceph.com", {}, True),
         ("smb.csi.k8s.io", {}, True),
+        ("ibm.io/ibmc-file", {}, True),
+        ("cinder.csi.openstack.org", {"metadata": {"name": "sys11-quobyte-external-provisioner"}}, False),
         ("csi.trident.netapp.io", {"parameters": {"backendType": "ontap-nas"}}, True),
         ("fuseim.pri/ifs", {"mountOptions": ["nfsvers=4.1"]}, True),
         ("csi.trident.netapp.io", {"parameters": {"backendType": "ontap-san"}}, False),
@@ -135,3 +137,12 @@ def test_any_storage_option_turns_the_choice_off(storage, class_name, expected):
         "statefulset": {"storage_class": class_name},
     }
     assert (class_choice.fill_in_class_names(params), params["statefulset"]["storage_class"]) == expected
+
+
+@pytest.mark.parametrize(
+    "provisioner, node_count, is_rejected",
+    [("k8s.io/minikube-hostpath", 2, True), ("k8s.io/minikube-hostpath", 1, False), ("other", 2, False)],
+)
+def test_minikubes_own_class_is_rejected_on_several_nodes(provisioner, node_count, is_rejected):
+    errors = storage_class.check_class_fits_nodes(build_class("standard", provisioner), node_count)
+    assert ["csi-hostpath" in error.hint for error in errors] == [True] * is_rejected
