@@ -1,3 +1,17 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The program that runs as the first process of a server's container. It uses only the standard library."""
+
+import typing as t
+
+# When Ansible packs a module, it includes only files that are imported somewhere. ``render.agent_code`` reads
+# these from that archive.
+if t.TYPE_CHECKING:
+    from . import install as install
+    from . import main as main
+    from .duties import broker_probe as broker_probe
+    from .duties import engine_role as engine_role
+    from .duties import log_hold as log_hold
+    from .duties import lost_writes as lost_writes
+    from .duties import member_probes as member_probes
+    from .duties import volume_guard as volume_guard

@@ -4,12 +4,17 @@
 
 from __future__ import annotations
 
+import ast
+import base64
+import builtins
 import copy
 import pathlib
 import re
 import socket
 import subprocess
+import symtable
 import sys
+import zlib
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.settings import Settings
@@ -70,6 +75,27 @@ def test_running_code_is_reused_for_the_same_sources_or_on_request(is_same_relea
 def test_code_of_all_duties_is_small_and_has_nothing_that_kubernetes_or_ansible_expands() -> None:
     assert len(agent_code.pack(frozenset(DUTIES))) < 64 << 10  # Linux allows 128 KiB
     assert not re.search(r"\$|\{[{%#]", str(build_spec(Settings(DUTIES))))
+
+
+def test_agent_package_imports_every_duty_so_that_ansible_packs_it() -> None:
+    text = (DUTY_FILES[0].parents[1] / "__init__.py").read_text()
+    assert re.findall(r"from \.duties import (\w+)", text) == [path.stem for path in DUTY_FILES]
+
+
+def list_global_names(scope: symtable.SymbolTable) -> set[str]:
+    own = {each.get_name() for each in scope.get_symbols() if each.is_global() and each.is_referenced()}
+    return own.union(*map(list_global_names, scope.get_children()))
+
+
+def test_packed_files_define_every_name_that_they_use_and_import_nothing_late() -> None:
+    parts = zlib.decompress(base64.b64decode(agent_code.pack(frozenset(DUTIES)))).decode().split("\0")
+    for name, text in zip(parts[::2], parts[1::2]):
+        scope = symtable.symtable(text, name, "exec")
+        defined = {each.get_name() for each in scope.get_symbols() if each.is_local()}
+        assert list_global_names(scope) <= {*defined, *dir(builtins)}, name
+        tree = ast.parse(text)
+        imports = [node for node in ast.walk(tree) if isinstance(node, ast.Import | ast.ImportFrom)]
+        assert all(node in tree.body for node in imports), name
 
 
 def test_installed_agent_runs_from_its_folder_alone_and_passes_on_the_environment(tmp_path) -> None:
