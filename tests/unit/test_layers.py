@@ -28,6 +28,8 @@ PACKAGES = [
 # Files that do I/O, or import a file that does. Every other file is pure.
 IO_FILES = {
     "agent.broker_cache",
+    "agent.broker_records",
+    "agent.client_events",
     "agent.duty",
     "agent.endpoints",
     "agent.grpc",
@@ -37,7 +39,9 @@ IO_FILES = {
     "agent.peers",
     "agent.snapshot_pointer",
     "agent.sockets",
+    "agent.subscription_copy",
     "agent.supervisor",
+    "agent.tcp_peers",
     "agent.volume_state",
     "backups.freshness",
     "backups.listing",
@@ -307,6 +311,7 @@ PURE_IMPORTS = {
     "__future__",
     "array",
     "base64",
+    "codecs",
     "collections",
     "collections.abc",
     "contextlib",

@@ -10,8 +10,11 @@ if t.TYPE_CHECKING:
     from . import install as install
     from . import main as main
     from .duties import broker_probe as broker_probe
+    from .duties import crashed_sessions as crashed_sessions
     from .duties import engine_role as engine_role
+    from .duties import internal_topics as internal_topics
     from .duties import log_hold as log_hold
     from .duties import lost_writes as lost_writes
     from .duties import member_probes as member_probes
+    from .duties import subscriptions as subscriptions
     from .duties import volume_guard as volume_guard

@@ -10,7 +10,7 @@ import re
 import time
 import typing as t
 
-from ..server import metrics, protocol
+from ..server import admin_lists, metrics, protocol
 from ..server.content import RecordStreamDecoder
 from ..server.metrics import RaftGroupView
 from ..server.protocol import GRPC_WEB_HEADERS, GrpcCall
@@ -77,6 +77,14 @@ class Endpoint:
                 raise ValueError(f"The server answered with HTTP {status}.")
             return _join(chunks)
 
+    def stream_rows(
+        self, path: str, body: bytes | None = None, timeout_seconds: float = TIMEOUT_SECONDS
+    ) -> t.Iterator[admin_lists.Row]:
+        """Yield the rows of a list of the admin API as they arrive. A body is JSON."""
+        headers = {"Content-Type": "application/json"}
+        with self._request(path, body, timeout_seconds, headers) as (_status, _headers, chunks):
+            yield from admin_lists.split_rows(chunks)
+
     def read_status(self, timeout_seconds: float = TIMEOUT_SECONDS) -> dict[str, RaftGroupView]:
         """Return a member's raft status, by raft group."""
         request = PROFILE.raft_status_path, protocol.encode_frame(b"")
@@ -105,7 +113,11 @@ class Endpoint:
 
     @contextlib.contextmanager
     def _request(
-        self, path: str, body: bytes | None, timeout_seconds: float
+        self,
+        path: str,
+        body: bytes | None,
+        timeout_seconds: float,
+        headers: dict[str, str] = GRPC_WEB_HEADERS,
     ) -> t.Iterator[tuple[int, dict[str, str], t.Iterator[bytes]]]:
         deadline = time.monotonic() + timeout_seconds
         if time.monotonic() - self._used_at > 1:  # a server that has restarted would fail the call
@@ -118,7 +130,7 @@ class Endpoint:
                 if connection.sock is None:
                     connection.sock = open_socket(connection.host, connection.port, TIMEOUT_SECONDS)
                 t.cast(DeadlineSocket, connection.sock).deadline = deadline
-                connection.request("GET" if body is None else "POST", path, body, GRPC_WEB_HEADERS)
+                connection.request("GET" if body is None else "POST", path, body, headers)
                 with connection.getresponse() as response:
                     chunks = iter(lambda: response.read1(_CHUNK_BYTES), b"")
                     yield response.status, dict(response.headers), chunks

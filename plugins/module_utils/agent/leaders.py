@@ -7,10 +7,16 @@ from __future__ import annotations
 import contextlib
 import pathlib
 import tomllib
+import typing as t
 
 from .grpc import CallFailed, Endpoint
 
 METADATA, DATA, OFFSET = "metadata_0", "data_0", "offset_0"
+
+
+def read_config(config_file: str) -> dict[str, t.Any]:
+    """Return the tables of a server's configuration file."""
+    return tomllib.loads(pathlib.Path(config_file).read_text("utf-8"))
 
 
 class Leaders:
@@ -22,7 +28,7 @@ class Leaders:
     @classmethod
     def from_config(cls, config_file: str) -> Leaders:
         """Ask the members that a server's configuration file lists."""
-        return cls(list(tomllib.loads(pathlib.Path(config_file).read_text("utf-8"))["meta_addrs"].values()))
+        return cls(list(read_config(config_file)["meta_addrs"].values()))
 
     def find(self, group: str) -> Endpoint:
         """Return a leader that has just answered, or raise CallFailed."""

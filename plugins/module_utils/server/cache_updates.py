@@ -20,6 +20,8 @@ class Resource(enum.IntEnum):
     SESSION = 0
     SUBSCRIPTION = 2
     TOPIC = 3
+    SCHEMA = 5
+    SCHEMA_BINDING = 6
     SHARD = 9
     SEGMENT = 10
     TOPIC_REWRITE_RULE = 16

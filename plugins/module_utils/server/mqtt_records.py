@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import hashlib
+import struct
 import typing as t
 from dataclasses import dataclass, field
 
@@ -98,6 +99,15 @@ def encode_string(text: str) -> bytes:
     return len(text.encode()).to_bytes(8, "little") + text.encode()
 
 
+def encode_optional_number(number: int | None) -> bytes:
+    """Return a number that can be absent as a part of a record."""
+    return b"\0" if number is None else b"\1" + number.to_bytes(8, "little")
+
+
+def _read_optional_number(reader: ByteReader) -> int | None:
+    return reader.read_integer(8) if reader.read_integer(1) else None
+
+
 def decode_user(record: bytes) -> User:
     """Decode a user. Like the other decoders, this raises MalformedReply for a truncated record."""
     reader = ByteReader(record)
@@ -108,12 +118,35 @@ def decode_user(record: bytes) -> User:
 
 def decode_session(record: bytes) -> Session:
     """Decode a session."""
-    reader = ByteReader(record)
+    return _read_session(ByteReader(record))
+
+
+def _read_session(reader: ByteReader) -> Session:
     tenant, client_id, expiry_seconds = reader.read_string(), reader.read_string(), reader.read_integer(8)
     reader.read_bytes(1)  # whether there is a last will
-    if reader.read_integer(1):
-        reader.read_bytes(8)  # the last will's delay
+    _read_optional_number(reader)  # the last will's delay
     return Session(tenant, client_id, expiry_seconds, reader.read_integer(8))
+
+
+class SessionConnection(t.NamedTuple):
+    """The connection that a stored session names, and the session's record with and without it."""
+
+    client_id: str
+    connected_at: int | None  # None if the client has disconnected
+    record: bytes
+    offline_record: bytes
+
+
+def decode_session_connection(record: bytes) -> SessionConnection:
+    """Decode the connection of a session."""
+    reader = ByteReader(record)
+    client_id = _read_session(reader).client_id
+    reader.read_bytes(1)  # whether the session is persistent
+    start = reader.position
+    _read_optional_number(reader)  # the connection
+    offline_record = record[:start] + encode_optional_number(None) + record[reader.position :]
+    _read_optional_number(reader)  # the broker
+    return SessionConnection(client_id, _read_optional_number(reader), record, offline_record)
 
 
 def decode_subscription(record: bytes) -> Subscription:
@@ -132,6 +165,26 @@ class Topic(t.NamedTuple):
     is_being_deleted: bool
     created_at: int  # by its creator's clock
     shard_names: frozenset[str]
+
+
+def encode_topic(topic: Topic, retention_seconds: int = 0, additional_shard: str = "") -> bytes:
+    """Return the record of a system topic with one replica. Only a new shard gets the topic's retention.
+
+    :param additional_shard: a shard that the server reads, but does not write to.
+    """
+    partitions = sorted(topic.shard_names, key=lambda name: (len(name), name))
+    shards = [*partitions, additional_shard] if additional_shard else partitions
+    return b"".join(
+        [
+            *map(encode_string, (topic.id, topic.tenant, topic.name)),
+            struct.pack(
+                "<4IQ", 2, 0, len(partitions), 1, len(shards)
+            ),  # in RocksDB, and created by the system
+            *(struct.pack("<I", index) + encode_string(name) for index, name in enumerate(shards)),
+            bytes(2),  # no limit for a segment's size or for the number of records
+            struct.pack("<Q?Q", retention_seconds, topic.is_being_deleted, topic.created_at),
+        ]
+    )
 
 
 def decode_topic(record: bytes, reads_shards: bool = False) -> Topic:

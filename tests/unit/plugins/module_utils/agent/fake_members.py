@@ -20,7 +20,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_GET(self):
         path, _separator, query = self.path.partition("?")
-        self.answer(path.rpartition("/")[2], query)
+        *_start, kind, method = path.split("/")
+        self.answer(f"{kind}/{method}" if f"{kind}/{method}" in self.server.replies else method, query)
 
     def do_POST(self):
         self.answer(self.path.rpartition("/")[2], self.rfile.read(int(self.headers["content-length"])))

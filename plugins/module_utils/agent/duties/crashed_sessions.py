@@ -1,0 +1,170 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Takes a session offline as soon as its connection has ended, or has stopped acknowledging packets.
+
+The server keeps such a session online for twice its keep-alive. Each of its messages would stop all
+deliveries for up to 20 seconds, and would then be dropped. An offline session keeps its messages.
+
+This duty changes only the broker's memory, so last wills and the expiry of sessions stay as they are. The
+change has no precondition, so the duty checks again, and undoes it if the client has returned meanwhile.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import time
+import typing as t
+
+from ...server import admin_lists, duties
+from ...server.admin_lists import MAX_SAMPLE_ROWS, Row
+from ...server.cache_updates import Action, CacheUpdate, Resource
+from ...server.client_events import CONNECTED
+from ...server.mqtt_records import TENANT, build_request, decode_session_connection
+from ..broker_cache import update_cache
+from ..broker_records import decode_readable, find_leader
+from ..client_events import EventReader
+from ..duty import Duty, Pod
+from ..grpc import CallFailed
+from ..leaders import DATA
+from ..rules import crashed_sessions as rules
+from ..tcp_peers import encode_peer, list_peers
+
+EVENTS_SECONDS = 0.5
+RECHECK_SECONDS = 1.0  # by then a member has sent the session of a connection that ended at once
+WATCH_SECONDS = 30  # how long after a change the event of the client's return can still arrive
+MAX_LOOKUPS_PER_ROUND = 100
+RAFT_SECONDS = 10
+EARLY_EVENTS = 500  # clients can connect before this duty's first look
+REST_FACTOR = 50  # the pause after a look at the sockets, relative to the processor time that it took
+
+
+class CrashedSessions(Duty):
+    """The broker's events give each client's address, and the kernel shows when that connection ends."""
+
+    name = duties.CRASHED_SESSIONS
+
+    def __init__(self, pod: Pod) -> None:
+        super().__init__(pod)
+        self._broker = pod.connect(pod.settings.http_port)
+        self._started_at = int(time.time())
+        self._events: EventReader | None = None
+        self._events_due_at = 0.0
+        # All of these have keys of ``rules.compute_key``.
+        self._working: dict[str, bytes] = {}  # the address of a client's latest connection
+        self._broken: dict[str, bytes] = {}  # the same, for a connection that has ended or is silent
+        self._due_at: dict[str, float] = {}  # when to look at a client's session
+        self._changed_at: dict[str, float] = {}
+
+    def tick(self) -> float | None:
+        if self._events is None:
+            if not self.pod.admitted.wait(1):
+                return 0
+            self._events = EventReader(self, EARLY_EVENTS)
+        if time.monotonic() >= self._events_due_at:
+            self._read_events(self._events)
+        if not self._working and not self._broken:
+            return EVENTS_SECONDS
+        processor_seconds = time.thread_time()
+        self._watch_sockets()
+        seconds = min(max(REST_FACTOR * (time.thread_time() - processor_seconds), 0.1), 1)
+        return 0.05 if self._correct_due_sessions() else seconds
+
+    def _read_events(self, events: EventReader) -> None:
+        times: dict[str, int] = {}
+        for event in events.read():
+            key = rules.compute_key(event.client_id)
+            if event.kind == CONNECTED and event.time_ms >= times.get(key, self._started_at * 1000):
+                times[key], self._working[key] = event.time_ms, encode_peer(event.subject)
+                self._broken.pop(key, None)
+                if key in self._changed_at:
+                    self._due_at[key] = 0
+        now = time.monotonic()
+        self._changed_at = {key: at for key, at in self._changed_at.items() if now - at < WATCH_SECONDS}
+        self._events_due_at = now + EVENTS_SECONDS
+
+    def _watch_sockets(self) -> None:
+        peers = list_peers()
+        for key in [key for key, peer in self._working.items() if not peers.get(peer)]:
+            self._broken[key], self._due_at[key] = self._working.pop(key), 0
+        for key, peer in list(self._broken.items()):
+            if peers.get(peer):
+                self._working[key], self._due_at[key] = self._broken.pop(key), 0
+            elif peer not in peers and key not in self._due_at:
+                del self._broken[key]
+
+    def _correct_due_sessions(self) -> bool:
+        """Return whether a session was due."""
+        now = time.monotonic()
+        due = [key for key, due_at in self._due_at.items() if due_at <= now]
+        if len(due) > MAX_LOOKUPS_PER_ROUND:
+            with contextlib.suppress(CallFailed):  # the broker's lists are slower, but need no member
+                self._correct_from_raft(due)
+        looked_up = [key for key in due if key in self._due_at][:MAX_LOOKUPS_PER_ROUND]
+        if unlisted := [key for key in looked_up if not self._correct_from_lists(key)]:
+            self._correct_from_raft(unlisted)
+        for key in looked_up:
+            if self._due_at.get(key, now + 1) <= now:
+                del self._due_at[key]
+        return bool(due)
+
+    def _correct_from_lists(self, key: str) -> bool:
+        """Correct a session from the broker's memory. Return False if its samples omit the client."""
+        peer = self._working.get(key, self._broken.get(key))
+        rows, is_complete = self._list("client", key)
+        if own := [row for row in rows if encode_peer(row["mqtt_connection"]["source_ip_addr"]) == peer]:
+            latest = max(own, key=lambda row: row["connection_id"])
+            if latest["session"]:
+                connection_id = rules.choose_connection(rows, latest, key in self._working)
+                self._set_connection(key, latest["session"], connection_id)
+            return True
+        if not is_complete:
+            return False
+        # The broker has closed the connection, but takes the session offline only when a member tells it to.
+        sessions, is_complete = self._list("session", key)
+        for session in sessions:
+            if all(session["connection_id"] != row["connection_id"] for row in rows):
+                self._set_connection(key, session, None)
+        return is_complete or bool(sessions)
+
+    def _list(self, kind: str, key: str) -> tuple[list[Row], bool]:
+        """Return a client's rows, and whether the broker has listed all of them."""
+        rows, count = [], 0
+        for row in self._broker.stream_rows(admin_lists.build_list_path(kind, rules.get_id_part(key))):
+            count += 1
+            if rules.compute_key(row["client_id"]) == key:
+                rows.append(row)
+        return rows, count < MAX_SAMPLE_ROWS
+
+    def _set_connection(self, key: str, session: Row, connection_id: int | None) -> None:
+        if session["connection_id"] != connection_id:
+            self._changed_at[key] = time.monotonic()
+            record = admin_lists.encode_session(session, connection_id)
+            update_cache(self, [CacheUpdate(Resource.SESSION, record, Action.UPDATE)])
+            self._due_at[key] = time.monotonic() + RECHECK_SECONDS
+            self.counters["taken_offline" if connection_id is None else "taken_online"] += 1
+
+    def _correct_from_raft(self, keys: list[str]) -> None:
+        """Correct the stored ones of these sessions. Raft has no clean session of MQTT 3.1.1."""
+        leader, wanted, found = find_leader(self, DATA), set(keys), []
+        if len(keys) <= MAX_LOOKUPS_PER_ROUND and all(map(rules.is_complete_id, keys)):
+            requests = [build_request("ListSession", TENANT, key) for key in keys]
+        else:
+            requests = [build_request("ListSession")]
+        records = (record for request in requests for record in leader.stream(request, RAFT_SECONDS))
+
+        def select() -> t.Iterator[CacheUpdate]:
+            for session in decode_readable(records, decode_session_connection):
+                key = rules.compute_key(session.client_id)
+                if key not in wanted:
+                    continue
+                found.append(key)
+                self._changed_at[key] = time.monotonic()
+                # A connection's number from before the broker's start can now be another client's.
+                is_online = key in self._working and (session.connected_at or 0) >= self._started_at
+                record = session.record if is_online else session.offline_record
+                yield CacheUpdate(Resource.SESSION, record, Action.UPDATE)
+
+        update_cache(self, select())
+        self.counters["corrected_from_raft"] += len(found)
+        for key in found:
+            self._due_at.pop(key, None)

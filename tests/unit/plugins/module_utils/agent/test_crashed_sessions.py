@@ -1,0 +1,125 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The duty that takes sessions offline, with real sockets and a broker that keeps their sessions online."""
+
+import contextlib
+import socket
+import struct
+import time
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.duties import crashed_sessions
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import admin_lists
+
+from .fake_broker import FakeBroker
+
+
+class Fleet(FakeBroker):
+    def __init__(self, server, folder, stack):
+        super().__init__(server, folder)
+        self._stack, self._listener = stack, stack.enter_context(socket.create_server(("127.0.0.1", 0)))
+        self.duty = self.create(crashed_sessions.CrashedSessions)
+        self.duty.pod.admitted.set()
+
+    def connect(self, client_id):
+        client = self._stack.enter_context(socket.create_connection(self._listener.getsockname()))
+        self._stack.enter_context(self._listener.accept()[0])
+        number, address = len(self.connections) + 1, f"127.0.0.1:{client.getsockname()[1]}"
+        self.connections.append(
+            {
+                "client_id": client_id,
+                "connection_id": number,
+                "mqtt_connection": {"source_ip_addr": address},
+                "network_connection": {"mark_close": 0, "connection_type": "Tcp"},
+            }
+        )
+        self.sessions[client_id] = {
+            "tenant": "default", "client_id": client_id, "session_expiry": 60, "create_time": 1,
+            "is_contain_last_will": True, "last_will_delay_interval": 5, "connection_id": number,
+            "broker_id": 101, "reconnect_time": int(time.time()), "distinct_time": None,
+        }
+        self.stored_sessions = [
+            admin_lists.encode_session(each, each["connection_id"]) for each in self.sessions.values()
+        ]
+        self.add_event(client_id, connected_at=1, ipaddress=address)
+        return client
+
+    def list_offline(self):
+        """Return the offline sessions after the duty's next rounds."""
+        for _round in range(4):
+            self.duty.tick()
+        return [client_id for client_id, session in self.sessions.items() if session["connection_id"] is None]
+
+
+@pytest.fixture
+def fleet(servers, tmp_path, monkeypatch):
+    monkeypatch.setattr(crashed_sessions, "EVENTS_SECONDS", 0)
+    monkeypatch.setattr(crashed_sessions, "RECHECK_SECONDS", 0)
+    with contextlib.ExitStack() as stack:
+        yield Fleet(servers[1], tmp_path, stack)
+
+
+def test_only_sessions_whose_connection_has_ended_go_offline_whatever_their_ids(fleet):
+    idle = [fleet.connect(f"idle-1{number}") for number in range(150)]
+    names = ["'\"ü &limit=1#%00\n", "a" + "ü" * 30000, "1"]  # the broker's sample for the last omits it
+    clients = [fleet.connect(name) for name in names]
+    fleet.connect("b" + "ü" * 30000)
+    fleet.events += ["no event", "[]", '{"value": {"ts": 1}}']
+    assert fleet.list_offline() == []
+    requests = len(fleet.server.requests)
+    assert fleet.list_offline() == [] and {method for method, _ in fleet.server.requests[requests:]} == {
+        "read"
+    }
+
+    clients[0].setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))  # a reset
+    for client in clients:
+        client.close()
+    assert fleet.list_offline() == names
+    for client in idle:
+        client.close()
+    assert len(fleet.list_offline()) == len(fleet.sessions) - 1
+
+
+@pytest.mark.parametrize("crowd", [0, 110])
+def test_a_client_that_returns_while_its_session_is_changed_stays_online(fleet, crowd):
+    for number in range(crowd):
+        fleet.connect(f"device-{number}")
+    client = fleet.connect("device")
+    fleet.list_offline()
+
+    def return_before_the_update():
+        fleet.after_update = lambda: None
+        fleet.connect("device")
+        fleet.sessions["device"]["connection_id"] = None
+
+    fleet.after_update = return_before_the_update
+    client.close()
+    assert fleet.list_offline() == []
+    assert fleet.sessions["device"]["connection_id"] == crowd + 2
+
+
+def test_the_end_of_a_replaced_connection_changes_nothing(fleet):
+    old = fleet.connect("device")
+    fleet.list_offline()
+    fleet.connect("device")
+    fleet.events.pop()  # the event is late
+    old.close()
+    assert fleet.list_offline() == [] and fleet.sessions["device"]["connection_id"] == 2
+
+
+def test_a_disconnected_client_goes_offline_although_no_member_tells_the_broker(fleet):
+    client = fleet.connect("device")
+    fleet.list_offline()
+    client.close()
+    fleet.connections.clear()
+    assert fleet.list_offline() == ["device"]
+
+
+def test_a_silent_client_is_offline_until_it_acknowledges_packets_again(fleet, monkeypatch):
+    fleet.connect("device")
+    fleet.list_offline()
+    silent = dict.fromkeys(crashed_sessions.list_peers(), False)
+    with monkeypatch.context() as patch:
+        patch.setattr(crashed_sessions, "list_peers", lambda: silent)
+        assert fleet.list_offline() == ["device"]
+    assert fleet.list_offline() == []

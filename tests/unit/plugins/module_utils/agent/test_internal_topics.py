@@ -1,0 +1,70 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The duty that hides the broker's internal topics."""
+
+import re
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.duties import (
+    internal_topics as duty_module,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.cache_updates import Resource
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.internal_topics import (
+    EVENTS,
+    HIDDEN_NAME,
+    NAMES,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.mqtt_records import (
+    decode_topic,
+    encode_string,
+)
+
+from .fake_broker import FakeBroker
+
+
+@pytest.fixture
+def broker(servers, tmp_path, monkeypatch):
+    monkeypatch.setattr(duty_module, "RULES_DELAY_SECONDS", 0)
+    return FakeBroker(servers[1], tmp_path)
+
+
+def read_shards(broker):
+    topics = (decode_topic(record, reads_shards=True) for record in broker.list_updates(Resource.TOPIC))
+    return {topic.name: topic.shard_names for topic in topics}
+
+
+def test_each_internal_topic_is_renamed_and_closed_to_writes_and_keeps_its_shard(broker):
+    duty = broker.create(duty_module.InternalTopics)
+    duty.admit()
+    for resource in (Resource.TOPIC_REWRITE_RULE, Resource.SCHEMA_BINDING):
+        records = b"".join(broker.list_updates(resource))
+        assert [name for name in (*NAMES, HIDDEN_NAME) if encode_string(name) not in records] == []
+    shards, blocker = read_shards(broker), "placement-center-internal-topics"
+    assert shards["$last-will-message"] == {"id$last-will-message-0", blocker}
+    assert shards["$SYS/brokers"] == shards[EVENTS] == {f"id{EVENTS}-0", blocker}
+    assert shards[HIDDEN_NAME] == {"id$agent-report-info-0"}
+    assert "$delay-queue-index" not in shards and not duty.problem
+
+
+def test_a_starting_broker_gets_the_rules_but_no_changed_topic_that_it_would_store(broker, monkeypatch):
+    duty = broker.create(duty_module.InternalTopics)
+    answers = iter([True])  # only the gRPC port is open
+    monkeypatch.setattr(duty.pod, "is_listening", lambda _port: next(answers, False))
+    assert duty.tick() is None
+    assert len(broker.list_updates(Resource.TOPIC_REWRITE_RULE)) == len(NAMES)
+    assert not read_shards(broker).keys() & set(broker.topics)
+
+
+def test_a_missing_internal_topic_is_a_problem_and_does_not_keep_clients_out(broker):
+    broker.topics.remove(EVENTS)
+    duty = broker.create(duty_module.InternalTopics, wait_seconds=0)
+    duty.admit()
+    assert EVENTS in duty.problem and "$retain-message" in read_shards(broker)
+
+
+@pytest.mark.parametrize(
+    "topic_filter", ["#", "+", "/#", "//#", "+/#", "/+/#", "//+/#", "+/+/+/+/+", "//+/+/#"]
+)
+def test_no_usual_filter_matches_the_hidden_name(topic_filter):
+    pattern = topic_filter.replace("+", "[^/]+").replace("#", ".*")  # as the server translates a filter
+    assert not re.fullmatch(pattern, HIDDEN_NAME)
