@@ -6,7 +6,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::{ConnectInfo, Request, State};
+use axum::extract::{ConnectInfo, Query, Request, State};
 use axum::http::StatusCode;
 use axum::http::header::AUTHORIZATION;
 use axum::middleware::{Next, from_fn_with_state};
@@ -17,6 +17,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::app::App;
+use crate::broker::sessions;
 use crate::gate::RemoteAddress;
 use crate::settings::is_at_least;
 use crate::{exposition, login, membership, users};
@@ -32,6 +33,8 @@ pub fn routes(app: Arc<App>) -> Router {
         .route("/cluster/node/leave", post(leave))
         .route("/cluster/user/create", post(create_user))
         .route("/cluster/user/delete", post(delete_user))
+        .route("/cluster/message/read", post(async || json!({"code": 0, "data": {"messages": []}}).to_string()))
+        .route("/mqtt/subscribe/list", get(list_subscriptions))
         .route("/storage-engine/shard/list", post(list_shards))
         .route_layer(from_fn_with_state(app.clone(), require_token));
     let mut router = Router::new()
@@ -49,6 +52,19 @@ async fn list_shards(State(app): State<Arc<App>>) -> String {
     let build_row = |(name, seconds)| json!({"shard_info": {"shard_name": name, "config": {"retention_sec": seconds}}});
     let rows: Vec<Value> = app.engine.retention_seconds.lock().unwrap().clone().into_iter().map(build_row).collect();
     json!({"code": 0, "data": {"data": rows}, "error": null}).to_string()
+}
+
+#[derive(Deserialize)]
+struct ClientFilter {
+    #[serde(default)]
+    client_id: String,
+}
+
+async fn list_subscriptions(State(app): State<Arc<App>>, Query(filter): Query<ClientFilter>) -> String {
+    match sessions::list_rows(&app, &filter.client_id).await {
+        Ok(rows) => json!({"code": 0, "data": {"data": rows}, "error": null}).to_string(),
+        Err(status) => format_outcome(Err(status.message().into()), ""),
+    }
 }
 
 fn health_routes() -> Router<Arc<App>> {

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! The calls with which brokers store their records in shape `v0_4`. Records are kept as they arrive; lists ignore filters.
+//! The calls with which brokers store their records in shape `v0_4`. Records are kept as they arrive; these lists ignore filters.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -95,6 +95,7 @@ fn broker_routes(app: &Arc<App>) -> Router {
     let of_tenant = |kind| method(app, move |app, request| broker_calls::store_tenant_record(app, kind, request));
     let table = [
         (PEER_SERVICE, "CachedRecords", method(app, broker_calls::list_cached_records)),
+        (PEER_SERVICE, "StoredSubscriptions", unary(Kind::SUBSCRIPTION)),
         (META_SERVICE, "SaveOffsetData", method(app, broker_calls::save_offsets)),
         (META_SERVICE, "GetOffsetData", method(app, broker_calls::get_offsets)),
         (META_SERVICE, "CreateShareGroup", method(app, broker_calls::create_share_group)),
@@ -103,7 +104,7 @@ fn broker_routes(app: &Arc<App>) -> Router {
         (META_SERVICE, "AddShareGroupMember", method(app, broker_calls::add_share_member)),
         (META_SERVICE, "ListShareGroupMember", unary(Kind::SHARE_MEMBER)),
         (MQTT_SERVICE, "CreateTopic", method(app, engine::topics::create)),
-        (MQTT_SERVICE, "ListTopic", streamed(Kind::TOPIC)),
+        (MQTT_SERVICE, "ListTopic", stream(app, engine::topics::list)),
         (MQTT_SERVICE, "CreateUser", named(Kind::USER)),
         (MQTT_SERVICE, "DeleteTopic", method(app, engine::topics::delete)),
         (MQTT_SERVICE, "DeleteUser", deleted(Kind::USER)),

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use mqtt_proto::QoS;
+use serde_json::{Value, json};
 use tonic::Status;
 
 use super::connection::Client;
@@ -15,12 +16,15 @@ use crate::calls::internal_error;
 use crate::engine::model::{Segment, Shard};
 use crate::records::{Kind, StoredSession, decode, encode, now};
 use crate::tenant;
-use crate::wire::{CreateSessionsRequest, Empty, NamedRecord, TenantRecord};
+use crate::wire::{CreateSessionsRequest, Empty, NamedRecord, RecordList, TenantRecord};
 
 pub const UPDATE_CACHE: &str = "/broker.BrokerService/UpdateCache";
 const CREATE_SESSION: &str = "/meta.service.mqtt.MqttService/CreateSession";
 const SUBSCRIBE: &str = "/meta.service.mqtt.MqttService/SetSubscribe";
 const UNSUBSCRIBE: &str = "/meta.service.mqtt.MqttService/DeleteSubscribe";
+const STORED_SUBSCRIPTIONS: &str = "/reference.member.Peer/StoredSubscriptions";
+/// The shard with which the agent hides RobustMQ's internal topics.
+const AGENT_SHARD: &str = "placement-center-internal-topics";
 
 struct Session {
     /// The latest connection, which may be closed.
@@ -104,6 +108,25 @@ impl Sessions {
     }
 }
 
+/// Returns the rows of `/api/mqtt/subscribe/list`. Members do not call this broker, so it asks them for a client's rows.
+pub async fn list_rows(app: &App, client_id_part: &str) -> Result<Vec<Value>, Status> {
+    let build_row = |id: &str, filter: &str| {
+        json!({
+            "tenant": tenant::NAME, "client_id": id, "path": filter, "broker_id": app.settings.id, "protocol": "Mqtt5",
+            "qos": "AtLeastOnce", "no_local": 0, "preserve_retain": 0, "retain_handling": "OnEverySubscribe", "pk_id": 1,
+            "properties": "null",
+        })
+    };
+    if client_id_part.is_empty() {
+        let sessions = app.sessions.0.lock().unwrap();
+        let rows = sessions.iter().flat_map(|(id, session)| session.filters.keys().map(|filter| build_row(id, filter)));
+        return Ok(rows.collect());
+    }
+    let RecordList { records } = app.meta.call(STORED_SUBSCRIPTIONS, Empty {}).await?;
+    let names = records.iter().filter_map(|record| decode::<(String, String, String)>(record).ok());
+    Ok(names.filter(|(_, id, _)| id.contains(client_id_part)).map(|(_, id, filter)| build_row(&id, &filter)).collect())
+}
+
 async fn store_record(app: &App, client: &Client, is_connected: bool) -> Result<(), Status> {
     if client.expiry_seconds == 0 {
         return Ok(());
@@ -139,6 +162,9 @@ pub struct CacheUpdates {
 
 #[derive(Clone, PartialEq, prost::Message)]
 struct CacheUpdate {
+    /// 2 deletes.
+    #[prost(int32, tag = "2")]
+    action: i32,
     /// 2 for a subscription, 9 for a shard, 10 for a segment.
     #[prost(int32, tag = "3")]
     resource_type: i32,
@@ -149,7 +175,7 @@ struct CacheUpdate {
 /// `UpdateCache`, which adds stored subscriptions to their sessions, and records the retention of shards.
 /// As in RobustMQ, a segment that the broker has not loaded yet empties its shard.
 pub async fn update_cache(app: Arc<App>, request: CacheUpdates) -> Result<Empty, Status> {
-    for update in request.records.iter().filter(|update| update.resource_type == 2) {
+    for update in request.records.iter().filter(|update| update.resource_type == 2 && update.action != 2) {
         let (_, id, filter, _, level): (String, String, String, u64, u8) = decode(&update.data)?;
         let offline = Session { client: Arc::new(Client::offline(id.clone())), filters: BTreeMap::new() };
         let qos = if level == 0 { QoS::Level0 } else { QoS::Level1 };
@@ -157,7 +183,9 @@ pub async fn update_cache(app: Arc<App>, request: CacheUpdates) -> Result<Empty,
     }
     for update in request.records.iter().filter(|update| update.resource_type == 9) {
         let shard: Shard = decode(&update.data)?;
-        app.engine.retention_seconds.lock().unwrap().insert(shard.name, shard.config.retention.seconds);
+        if shard.name != AGENT_SHARD {
+            app.engine.retention_seconds.lock().unwrap().insert(shard.name, shard.config.retention.seconds);
+        }
     }
     for update in request.records.iter().filter(|update| update.resource_type == 10) {
         let Segment { shard, .. } = decode(&update.data)?;

@@ -13,7 +13,7 @@ use super::model::{Retention, ShardConfig, Storage, Topic};
 use crate::app::App;
 use crate::calls::internal_error;
 use crate::records::{self, Kind, Record, decode, encode, now, unique_id};
-use crate::wire::{Empty, NamedRecord};
+use crate::wire::{Empty, NamedRecord, RecordList};
 use crate::{broker_calls, tenant};
 
 pub const CREATE_TOPIC: &str = "/meta.service.mqtt.MqttService/CreateTopic";
@@ -34,6 +34,19 @@ const SYSTEM_TOPICS: [&str; 7] = [
 /// Returns a topic of the default tenant, also if the topic is marked for deletion.
 pub fn find(app: &App, name: &str) -> Result<Option<Topic>, Status> {
     records::find(app, &format!("{}/{name}", tenant::NAME))
+}
+
+/// `ListTopic`. The broker writes no events, so their topic is only an answer to its name, with an unused topic's shards.
+pub async fn list(app: Arc<App>, request: NamedRecord) -> Result<RecordList, Status> {
+    let records = match request.name.as_str() {
+        "" => Kind::TOPIC.list(&app, "")?,
+        "$SYS/events" => match find(&app, "$agent-report-info")? {
+            Some(topic) => vec![encode(&Topic { name: request.name, ..topic })?],
+            None => Vec::new(),
+        },
+        name => Kind::TOPIC.get(&app, &format!("{}/{name}", request.scope))?.into_iter().collect(),
+    };
+    Ok(RecordList { records })
 }
 
 /// `CreateTopic`. An existing record stays, even if it is marked for deletion.
