@@ -9,7 +9,7 @@ import typing as t
 BROKER_ID = 101  # the node that stores the managed broker's shards
 START_KEY = "placement-center-broker-start"  # the raft key with the token of the broker's latest start
 # A duty's problem starts with one of these reason codes if ``status`` must report that code.
-SYNC_STALLED, VOLUME_DELETED = "sync_stalled", "claim_lost"
+SYNC_STALLED, VOLUME_DELETED, VOLUME_FULL = "sync_stalled", "claim_lost", "volume_full"
 
 
 def is_volume_reported_as(state: t.Literal["stalled", "deleted"], values: t.Collection[bytes]) -> bool:
