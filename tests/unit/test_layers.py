@@ -86,6 +86,7 @@ IO_FILES = {
     "broker.users.login",
     "broker.users.revocation",
     "broker.users.user_store",
+    "cluster.agent_status",
     "cluster.broker_outage",
     "cluster.certificate",
     "cluster.certificate_copy",

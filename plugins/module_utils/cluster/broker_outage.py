@@ -12,7 +12,9 @@ from ..base.errors import Forbidden, end_sentence
 from ..k8s.client import Kube
 from ..k8s.lookups import list_object_events, try_read_volume
 from ..k8s.pod_diagnosis import OOM_KILLED
+from ..server.broker_volume import VOLUME_FULL
 from . import node_search, scheduling, views
+from .agent_status import check_agent
 from .broker_names import BROKER_ID, CONTAINER, get_pod_name
 from .managed_broker import Broker, read_pvc
 from .model import Reason
@@ -39,7 +41,7 @@ def find_outage(kube: Kube, broker: Broker) -> Reason | None:
         return None if broker.has_subscriptions else Reason("clients_stalled", text, hint=hint)
     if dead_node := check_node(kube, broker):
         cause, hint = dead_node.message, dead_node.hint
-    elif unusable := explain_unusable_volume(kube, broker):
+    elif unusable := explain_full_volume(kube, broker) or explain_unusable_volume(kube, broker):
         cause, hint = unusable.message, unusable.hint
     elif broker.pod:
         last_exit = explain_exit(broker.pod)
@@ -87,6 +89,12 @@ def read_volume(kube: Kube, broker: Broker) -> Object | None:
     """Return the broker's PersistentVolume; None if there is none."""
     pvc = read_pvc(kube, broker.statefulset["metadata"]["namespace"], broker.name)
     return try_read_volume(kube, pvc["spec"].get("volumeName", "") if pvc else "")
+
+
+def explain_full_volume(kube: Kube, broker: Broker) -> Reason | None:
+    """Return a problem if the broker's agent waits for free space."""
+    findings = check_agent(kube, None, broker.pod) if broker.pod and not broker.is_ready else []
+    return next((each for each in findings if each.code == VOLUME_FULL), None)
 
 
 def explain_unusable_volume(kube: Kube, broker: Broker) -> Reason | None:

@@ -136,7 +136,9 @@ def raise_if_node_is_silent(kube: Kube, broker: Broker | None) -> None:
 
 
 def _raise_if_volume_is_unusable(kube: Kube, broker: Broker) -> None:
-    """Raise Refused if the Pending pod cannot get its volume, and no autoscaler is adding a node."""
+    """Raise Refused if the volume is full, or if the pod cannot get it and no autoscaler is adding a node."""
+    if full := broker_outage.explain_full_volume(kube, broker):
+        raise full.to_error()
     if broker.pod is None or broker.pod["status"].get("phase") != "Pending":
         return
     pod = add_autoscaler_status(

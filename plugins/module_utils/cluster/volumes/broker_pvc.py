@@ -22,7 +22,7 @@ MEMBER_ONLY_CODES = frozenset({"claim_size", "claim_larger", "claim_class", "cla
 LOST_HINT = "Run the ``broker`` playbook, which looks for the earlier volume and lists your choices."
 HINT_BY_CODE = {
     "volume_full": "Run the ``broker`` playbook with ``pc_broker_storage_size={size}``, or another larger"
-    " size. If writes have failed, that also restarts the broker.",
+    " size. A broker that has stopped or has failed writes then starts again.",
     "claim_terminating": "Leave the broker's pod in place, and run the ``recover`` playbook, which binds the"
     " PersistentVolume to a new PVC.",
     "resize_failed": "Set ``pc_broker_storage_size`` to a size that the CSI driver can provide, and that is"

@@ -229,9 +229,9 @@ def _explain_and_report(
         details["broker_failed_writes"] = mqtt.failed_writes
         details |= mqtt.details
         volume = check_broker_pvc(ctx, managed_broker, params["min_free_percent"])
-        health = evaluation.add_broker_problems(health, [*volume.reasons, *mqtt.problems])
-        warnings += [*volume.concerns, *mqtt.warnings]
-        warnings += check_agents(ctx.kube, statefulset, managed_broker.pod if managed_broker else None)
+        agents = check_agents(ctx.kube, statefulset, managed_broker.pod if managed_broker else None)
+        health = evaluation.add_broker_problems(health, [*volume.reasons, *agents.problems, *mqtt.problems])
+        warnings += [*volume.concerns, *mqtt.warnings, *agents.warnings]
         if not stamp.is_outdated(statefulset):
             warnings += script_setup.check_probes(observer.profile, statefulset)
         warnings += check_timer_queues(observer.profile, config.files) if managed_broker else []

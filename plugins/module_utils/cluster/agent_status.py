@@ -1,0 +1,92 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Asks the agent of a member or the broker which of its duties do not work."""
+
+from __future__ import annotations
+
+import contextlib
+
+from ..agent.settings import PORT, STATUS_PATH
+from ..base.aliases import Object
+from ..base.errors import Forbidden, Unreachable
+from ..base.redact import format_safe_excerpt
+from ..base.untrusted import parse_json_object
+from ..k8s.client import Kube
+from ..k8s.objects import get_true_condition_types
+from ..server.broker_volume import SYNC_STALLED, VOLUME_DELETED, VOLUME_FULL
+from ..server.command import has_agent
+from .model import Reason
+
+CODE = "duty_failed"
+TIMEOUT_SECONDS = 4.0
+MAX_REPLY_BYTES = 1 << 14
+PROBLEM_CODES = (VOLUME_DELETED, VOLUME_FULL)  # the other findings are warnings
+_TEXT_BY_CODE = {
+    SYNC_STALLED: "The volume of pod {pod} has not been synced for five seconds or more: the syncs fail or"
+    " hang.",
+    VOLUME_DELETED: "The data folder of pod {pod} has been deleted, so all messages are lost when the broker"
+    " stops.",
+    VOLUME_FULL: "The broker in pod {pod} is stopped, because it would acknowledge messages that it cannot"
+    " store: {detail}.",
+}
+_HINT_BY_CODE = {
+    VOLUME_DELETED: "Restore a backup with ``robustmq.placement_center.restore``.",
+    VOLUME_FULL: "Run the ``expand`` playbook with a larger ``pc_broker_storage_size``. If the volume is a"
+    " folder on a disk that others share, free space on that disk instead. The broker then starts by itself.",
+}
+
+
+def check_agent(kube: Kube, ordinal: int | None, pod: Object) -> list[Reason]:
+    """Return a finding for each duty that does not work, or for a Ready pod whose agent is silent.
+
+    :param ordinal: None for the broker.
+    """
+    metadata = pod["metadata"]
+    is_running = pod.get("status", {}).get("phase") == "Running" and "deletionTimestamp" not in metadata
+    if not (is_running and any(map(has_agent, pod["spec"]["containers"]))):
+        return []
+    namespace, name = key = metadata["namespace"], metadata["name"]
+    if ordinal is None:  # the broker's NetworkPolicy does not admit the API server's proxy
+        kube.pod_router.routes.needs_port_forward.setdefault(key, True)
+    try:
+        reply = kube.proxy(
+            namespace, name, PORT, STATUS_PATH, max_bytes=MAX_REPLY_BYTES, timeout_seconds=TIMEOUT_SECONDS
+        )
+    except (Forbidden, Unreachable) as error:
+        # Other findings explain a missing permission, a blocked path and a pod that is not Ready.
+        is_blocked = isinstance(error, Forbidden) or (key, PORT) in kube.pod_router.routes.inconclusive
+        if is_blocked or "Ready" not in get_true_condition_types(pod):
+            return []
+        return parse_status_reply(name, ordinal, b"")
+    return parse_status_reply(name, ordinal, reply.body)
+
+
+def parse_status_reply(pod_name: str, ordinal: int | None, body: bytes) -> list[Reason]:
+    """Return the findings for an agent's reply.
+
+    :param ordinal: None for the broker.
+    """
+    duties = None
+    with contextlib.suppress(ValueError):
+        duties = parse_json_object(body).get("duties")
+    if not isinstance(duties, dict):
+        text = f"The agent in pod {pod_name} does not report whether its duties work."
+        return [Reason(CODE, text, ordinal)]
+    return [_explain(pod_name, ordinal, duty, str(problem)) for duty, problem in duties.items() if problem]
+
+
+def build_volume_finding(code: str, pod_name: str, detail: str = "") -> Reason:
+    """Return the finding for a state of the broker's volume."""
+    text = _TEXT_BY_CODE[code].format(pod=pod_name, detail=format_safe_excerpt(detail))
+    return Reason(code, text, hint=_HINT_BY_CODE.get(code, ""))
+
+
+def _explain(pod_name: str, ordinal: int | None, duty: str, problem: str) -> Reason:
+    code, _colon, detail = problem.partition(": ")
+    if ordinal is None and code in _TEXT_BY_CODE:
+        return build_volume_finding(code, pod_name, detail)
+    text = (
+        f"The duty {format_safe_excerpt(duty)} of the agent in pod {pod_name} does not work:"
+        f" {format_safe_excerpt(problem)}"
+    )
+    return Reason(CODE, text, ordinal)
