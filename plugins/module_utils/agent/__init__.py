@@ -12,6 +12,7 @@ if t.TYPE_CHECKING:
     from .duties import broker_probe as broker_probe
     from .duties import crashed_sessions as crashed_sessions
     from .duties import engine_role as engine_role
+    from .duties import full_volume as full_volume
     from .duties import internal_topics as internal_topics
     from .duties import log_hold as log_hold
     from .duties import lost_writes as lost_writes
