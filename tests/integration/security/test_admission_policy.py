@@ -90,5 +90,5 @@ def test_admission_policy_limits_node_proxy_requests_to_the_kubelets_statistics_
 
     assert '"items"' in get_from_kubelet("pods")
     account.apply_admission_policy(cluster.namespace)
-    assert "statistics and its configuration alone" in get_from_kubelet("pods")
+    assert "only for its statistics and its configuration" in get_from_kubelet("pods")
     assert '"node"' in get_from_kubelet("stats/summary") and "kubeletconfig" in get_from_kubelet("configz")
