@@ -14,6 +14,7 @@ from .records import MQTT_SERVICE
 from .shards import ByteReader
 
 TENANT = "default"
+_TOPIC_TAIL_BYTES = 9  # the deletion mark and the creation time
 
 
 @dataclass(frozen=True)
@@ -180,10 +181,48 @@ def encode_topic(topic: Topic, retention_seconds: int = 0, additional_shard: str
             struct.pack(
                 "<4IQ", 2, 0, len(partitions), 1, len(shards)
             ),  # in RocksDB, and created by the system
-            *(struct.pack("<I", index) + encode_string(name) for index, name in enumerate(shards)),
+            _encode_shard_names(shards),
             bytes(2),  # no limit for a segment's size or for the number of records
             struct.pack("<Q?Q", retention_seconds, topic.is_being_deleted, topic.created_at),
         ]
+    )
+
+
+class TopicStorage(t.NamedTuple):
+    """How a topic's shards are stored."""
+
+    storage_type: int
+    is_system: bool
+    partitions: int
+    replicas: int
+    shard_names: tuple[str, ...]
+    limits: bytes  # two optional limits and the retention, as a shard's record has them too
+
+
+class StoredTopic(t.NamedTuple):
+    """A topic of which all of the record has the known format."""
+
+    topic: Topic
+    storage: TopicStorage
+    record: bytes
+
+    def add_shards(self, names: t.Sequence[str]) -> StoredTopic:
+        """Return a record with further shards, which the server reads but does not write to.
+
+        ``topic`` stays the same.
+        """
+        stored = self.storage.shard_names
+        end = len(self.record) - len(self.storage.limits) - _TOPIC_TAIL_BYTES
+        start = end - sum(4 + len(encode_string(name)) for name in stored)
+        count = struct.pack("<Q", len(stored) + len(names))
+        added = _encode_shard_names(names, first_partition=len(stored))
+        record = self.record[: start - 8] + count + self.record[start:end] + added + self.record[end:]
+        return StoredTopic(self.topic, self.storage._replace(shard_names=(*stored, *names)), record)
+
+
+def _encode_shard_names(names: t.Iterable[str], first_partition: int = 0) -> bytes:
+    return b"".join(
+        struct.pack("<I", key) + encode_string(name) for key, name in enumerate(names, first_partition)
     )
 
 
@@ -192,17 +231,32 @@ def decode_topic(record: bytes, reads_shards: bool = False) -> Topic:
 
     :param reads_shards: fill ``shard_names``, and raise MalformedReply unless the whole layout is known.
     """
-    reader, shard_names = ByteReader(record), set()
-    topic_id, tenant, name = (reader.read_string() for _field in range(3))
     if reads_shards:
-        reader.read_bytes(4 * 4)  # storage type, source, partitions, replicas
-        for _index in range(reader.read_integer(8)):
-            reader.read_bytes(4)  # the partition
-            shard_names.add(reader.read_string())
-        for _limit in range(2):
-            reader.read_bytes(8 * reader.read_integer(1))
-        reader.read_bytes(8 + 1 + 8)  # retention, deletion mark, creation time
-        if not reader.is_at_end():
-            raise MalformedReply("The member returned a topic in a format that this collection cannot read.")
-    created_at = int.from_bytes(record[-8:], "little")
-    return Topic(topic_id, tenant, name, bool(record[-9]), created_at, frozenset(shard_names))
+        return decode_stored_topic(record).topic
+    reader = ByteReader(record)
+    return _build_topic(record, [reader.read_string() for _field in range(3)], ())
+
+
+def decode_stored_topic(record: bytes) -> StoredTopic:
+    """Decode a topic with its storage, and raise MalformedReply unless the whole layout is known."""
+    reader, names = ByteReader(record), []
+    texts = [reader.read_string() for _field in range(3)]
+    storage_type, source, partitions, replicas, count = struct.unpack("<4IQ", reader.read_bytes(24))
+    for _index in range(count):
+        reader.read_bytes(4)  # the partition
+        names.append(reader.read_string())
+    start = reader.position
+    for _limit in range(2):
+        reader.read_bytes(8 * reader.read_integer(1))
+    reader.read_bytes(8 + _TOPIC_TAIL_BYTES)  # begins with the retention
+    if not reader.is_at_end():
+        raise MalformedReply("The member returned a topic in a format that this collection cannot read.")
+    limits = record[start:-_TOPIC_TAIL_BYTES]
+    storage = TopicStorage(storage_type, source == 0, partitions, replicas, tuple(names), limits)
+    return StoredTopic(_build_topic(record, texts, names), storage, record)
+
+
+def _build_topic(record: bytes, texts: t.Sequence[str], shard_names: t.Iterable[str]) -> Topic:
+    topic_id, tenant, name = texts
+    is_being_deleted, created_at = struct.unpack("<?Q", record[-_TOPIC_TAIL_BYTES:])
+    return Topic(topic_id, tenant, name, is_being_deleted, created_at, frozenset(shard_names))

@@ -3,7 +3,7 @@
 """How long RobustMQ 0.4 keeps messages, and the requests that change that time. Pure.
 
 The server has no setting for the time, and cannot change it in a stored shard.
-``pod_scripts/message-retention.sh`` therefore shortens it in the broker's memory.
+The agent's duty ``message-retention`` therefore shortens it in the broker's memory.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ def build_read_request(profile: Profile) -> GrpcCall:
 
 
 def parse_seconds(values: t.Iterable[bytes]) -> int:
-    """Return the stored retention. Like the script, this ignores a value that is not valid."""
+    """Return the stored retention. This ignores a value that is not valid."""
     match = _VALUE.search(b"".join(values))
     return (
         int(match[1])
@@ -43,7 +43,7 @@ def parse_seconds(values: t.Iterable[bytes]) -> int:
 
 
 def build_write_request(profile: Profile, seconds: int) -> GrpcCall:
-    """Return the request that stores the retention for the broker's script."""
+    """Return the request that stores the retention for the broker's agent."""
     return GrpcCall(f"{profile.kv_service}/Set", protocol.encode_kv_set_request(KEY, f"seconds={seconds};"))
 
 

@@ -32,9 +32,11 @@ def list_shards(member: Endpoint) -> t.Iterator[tuple[str, str, bytes]]:
                 yield name, topic, record
 
 
-def read_offsets(broker: Endpoint, name: str) -> OffsetRange | None:
+def read_offsets(
+    broker: Endpoint, name: str, timeout_seconds: float = LIST_TIMEOUT_SECONDS
+) -> OffsetRange | None:
     """Return a shard's offsets; None if the server does not know the shard, or has no offsets for it."""
-    reply = broker.call(shards.build_offsets_request(name), LIST_TIMEOUT_SECONDS)
+    reply = broker.call(shards.build_offsets_request(name), timeout_seconds)
     try:
         return shards.decode_offsets([reply])
     except MalformedReply as error:
