@@ -20,7 +20,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.settings import Settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.pod_resources import sum_resources
 from ansible_collections.robustmq.placement_center.plugins.module_utils.render import agent, agent_code
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server import command
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import command, duties
 
 from testbed.settings import PYTHON_IMAGE
 
@@ -73,7 +73,9 @@ def test_running_code_is_reused_for_the_same_sources_or_on_request(is_same_relea
 
 
 def test_code_of_all_duties_is_small_and_has_nothing_that_kubernetes_or_ansible_expands() -> None:
-    assert len(agent_code.pack(frozenset(DUTIES))) < 64 << 10  # Linux allows 128 KiB
+    for of_one_pod in (duties.MEMBER_DUTIES, duties.BROKER_DUTIES):
+        code = agent_code.pack(frozenset(DUTIES).intersection(of_one_pod))
+        assert len(code) < 64 << 10  # Linux allows 128 KiB
     assert not re.search(r"\$|\{[{%#]", str(build_spec(Settings(DUTIES))))
 
 
