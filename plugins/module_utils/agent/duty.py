@@ -6,7 +6,8 @@ from __future__ import annotations
 
 import collections
 import contextlib
-import pathlib
+import errno
+import socket
 import threading
 import time
 import typing as t
@@ -35,18 +36,11 @@ class Pod:
     def is_listening(self, port: int) -> bool:
         """Return whether a server in this pod has opened a TCP port.
 
-        This asks the kernel, because a connection would wait or fail while the server's accept queue is full.
+        A connection gets no answer while the server's accept queue is full, so only a refusal means no.
         """
-        for table in pathlib.Path("/proc/net").glob("tcp*"):
-            with table.open() as rows:
-                next(rows)
-                for row in rows:
-                    _slot, local, _remote, state, _rest = row.split(maxsplit=4)
-                    if state != "0A":  # the kernel lists the listening sockets first
-                        break
-                    if int(local.rpartition(":")[2], 16) == port:
-                        return True
-        return False
+        with socket.socket() as client:
+            client.settimeout(1)
+            return client.connect_ex(("127.0.0.1", port)) in (0, errno.EAGAIN)
 
 
 class Refusal(Exception):
