@@ -39,6 +39,7 @@ IO_FILES = {
     "agent.losers_shards",
     "agent.main",
     "agent.peers",
+    "agent.redelivery",
     "agent.snapshot_pointer",
     "agent.sockets",
     "agent.subscription_copy",

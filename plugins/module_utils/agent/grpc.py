@@ -21,6 +21,7 @@ TIMEOUT_SECONDS = 2.0
 LIST_TIMEOUT_SECONDS = 240.0
 MAX_REPLY_BYTES = 4 << 20
 _CHUNK_BYTES = 1 << 16
+_JSON_HEADERS = {"Content-Type": "application/json"}
 
 
 class CallFailed(Exception):
@@ -70,9 +71,9 @@ class Endpoint:
                 records.clear()
             decoder.finish(headers)
 
-    def get(self, path: str, timeout_seconds: float = TIMEOUT_SECONDS) -> bytes:
-        """Return the body of a reply of the admin API."""
-        with self._request(path, None, timeout_seconds) as (status, _headers, chunks):
+    def get(self, path: str, timeout_seconds: float = TIMEOUT_SECONDS, body: bytes | None = None) -> bytes:
+        """Return the body of a reply of the admin API. With a JSON body, the request is a POST."""
+        with self._request(path, body, timeout_seconds, _JSON_HEADERS) as (status, _headers, chunks):
             if status != 200:
                 raise ValueError(f"The server answered with HTTP {status}.")
             return _join(chunks)
@@ -81,8 +82,7 @@ class Endpoint:
         self, path: str, body: bytes | None = None, timeout_seconds: float = TIMEOUT_SECONDS
     ) -> t.Iterator[admin_lists.Row]:
         """Yield the rows of a list of the admin API as they arrive. A body is JSON."""
-        headers = {"Content-Type": "application/json"}
-        with self._request(path, body, timeout_seconds, headers) as (_status, _headers, chunks):
+        with self._request(path, body, timeout_seconds, _JSON_HEADERS) as (_status, _headers, chunks):
             yield from admin_lists.split_rows(chunks)
 
     def read_status(self, timeout_seconds: float = TIMEOUT_SECONDS) -> dict[str, RaftGroupView]:

@@ -85,7 +85,9 @@ class Supervisor:
     def _run_server(self) -> int:
         command, statuses = self.pod.command, []
         try:
-            pid = os.posix_spawnp(command[0], command, _read_original_environment(), setsigdef=signal.valid_signals())
+            pid = os.posix_spawnp(
+                command[0], command, _read_original_environment(), setsigdef=signal.valid_signals()
+            )
         except OSError as error:
             print(f"agent: cannot start the server: {error}", flush=True)
             return CANNOT_START_EXIT_CODE

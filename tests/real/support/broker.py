@@ -11,6 +11,7 @@ import contextlib
 import json
 import pathlib
 import re
+import signal
 import subprocess
 import typing as t
 import urllib.request
@@ -19,7 +20,7 @@ from dataclasses import dataclass
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
-from tests.integration.support.members import login
+from tests.integration.support.members import login, unplanned
 
 from .mqtt import Connection, Credentials
 
@@ -117,6 +118,11 @@ class Broker:
         """Delete the pod, and wait until its successor is Ready."""
         kubectl("delete", "pod", POD, "-n", self.cluster.namespace)
         self.wait_until_ready()
+
+    def crash(self) -> None:
+        """Kill the server, and wait until its successor is Ready."""
+        with unplanned.expect_restart(self.cluster, POD):
+            unplanned.send_signal(self.cluster, POD, signal.SIGKILL)
 
     def stop(self) -> None:
         """Scale the StatefulSet to 0, and wait until the pod is gone."""

@@ -151,7 +151,9 @@ class Connection:
 
     def _receive(self, message: paho.MQTTMessage) -> None:
         marks = dict(getattr(message.properties, "UserProperty", ()))
-        self.received.append(Message(message.topic, message.payload.decode(), RETAINED_MARK in marks))
+        self.received.append(
+            Message(message.topic, message.payload.decode(errors="replace"), RETAINED_MARK in marks)
+        )
 
     def _record(self, packet: int, code: ReasonCode) -> None:
         with self._answered:

@@ -37,9 +37,9 @@ class RawClient:
         clean: bool = False,
         keep_alive: int = 60,
     ) -> None:
-        self._socket = socket.create_connection((address, PORT), TIMEOUT_SECONDS)
-        self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self._stream = self._socket.makefile("rb")
+        self.socket = socket.create_connection((address, PORT), TIMEOUT_SECONDS)
+        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self._stream = self.socket.makefile("rb")
         self.pending: list[Delivery] = []  # messages that arrived during a wait for another packet
         header = _encode_strings("MQTT") + bytes([4, 0xC0 | clean << 1]) + keep_alive.to_bytes(2, "big")
         self._send(CONNECT, 0, header + _encode_strings(client_id, *credentials))
@@ -60,7 +60,7 @@ class RawClient:
     def drop(self) -> None:
         """End the connection without DISCONNECT, as the kernel does for a process that crashes."""
         self._stream.close()
-        self._socket.close()
+        self.socket.close()
 
     def publish(self, topic: str, payload: str) -> None:
         """Publish at QoS 1, and wait for the PUBACK."""
@@ -95,7 +95,7 @@ class RawClient:
         while length > 127:
             length, digit = divmod(length, 128)
             header.append(digit | 128)
-        self._socket.sendall(bytes([*header, length]) + body)
+        self.socket.sendall(bytes([*header, length]) + body)
 
     def _wait_for(self, kind: int) -> bytes:
         while (packet := self._read_packet())[0] != kind:

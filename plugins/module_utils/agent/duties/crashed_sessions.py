@@ -26,16 +26,18 @@ from ..client_events import EventReader
 from ..duty import Duty, Pod
 from ..grpc import CallFailed
 from ..leaders import DATA
+from ..redelivery import Redelivery
 from ..rules import crashed_sessions as rules
+from ..supervisor import start_thread
 from ..tcp_peers import encode_peer, list_peers
 
-EVENTS_SECONDS = 0.5
+EVENTS_SECONDS, IDLE_SECONDS = 0.5, 0.9  # an endpoint keeps its connection for a second
 RECHECK_SECONDS = 1.0  # by then a member has sent the session of a connection that ended at once
 WATCH_SECONDS = 30  # how long after a change the event of the client's return can still arrive
 MAX_LOOKUPS_PER_ROUND = 100
 RAFT_SECONDS = 10
 EARLY_EVENTS = 500  # clients can connect before this duty's first look
-REST_FACTOR = 50  # the pause after a look at the sockets, relative to the processor time that it took
+REST_FACTOR = 100  # the pause after a look at the sockets, relative to the processor time that it took
 
 
 class CrashedSessions(Duty):
@@ -49,6 +51,7 @@ class CrashedSessions(Duty):
         self._started_at = int(time.time())
         self._events: EventReader | None = None
         self._events_due_at = 0.0
+        self._redelivery = Redelivery(self)
         # All of these have keys of ``rules.compute_key``.
         self._working: dict[str, bytes] = {}  # the address of a client's latest connection
         self._broken: dict[str, bytes] = {}  # the same, for a connection that has ended or is silent
@@ -60,13 +63,14 @@ class CrashedSessions(Duty):
             if not self.pod.admitted.wait(1):
                 return 0
             self._events = EventReader(self, EARLY_EVENTS)
+            start_thread(self._redelivery.run)
         if time.monotonic() >= self._events_due_at:
             self._read_events(self._events)
         if not self._working and not self._broken:
-            return EVENTS_SECONDS
+            return IDLE_SECONDS
         processor_seconds = time.thread_time()
         self._watch_sockets()
-        seconds = min(max(REST_FACTOR * (time.thread_time() - processor_seconds), 0.1), 1)
+        seconds = min(max(REST_FACTOR * (time.thread_time() - processor_seconds), 0.25), 1)
         return 0.05 if self._correct_due_sessions() else seconds
 
     def _read_events(self, events: EventReader) -> None:
@@ -76,6 +80,7 @@ class CrashedSessions(Duty):
             if event.kind == CONNECTED and event.time_ms >= times.get(key, self._started_at * 1000):
                 times[key], self._working[key] = event.time_ms, encode_peer(event.subject)
                 self._broken.pop(key, None)
+                self._redelivery.note_return(key, event.time_ms / 1000 - 0.1)
                 if key in self._changed_at:
                     self._due_at[key] = 0
         now = time.monotonic()
@@ -86,9 +91,11 @@ class CrashedSessions(Duty):
         peers = list_peers()
         for key in [key for key, peer in self._working.items() if not peers.get(peer)]:
             self._broken[key], self._due_at[key] = self._working.pop(key), 0
+            self._redelivery.note_departure(key)
         for key, peer in list(self._broken.items()):
             if peers.get(peer):
                 self._working[key], self._due_at[key] = self._broken.pop(key), 0
+                self._redelivery.note_return(key, time.time() - 1)
             elif peer not in peers and key not in self._due_at:
                 del self._broken[key]
 
@@ -101,7 +108,10 @@ class CrashedSessions(Duty):
                 self._correct_from_raft(due)
         looked_up = [key for key in due if key in self._due_at][:MAX_LOOKUPS_PER_ROUND]
         if unlisted := [key for key in looked_up if not self._correct_from_lists(key)]:
-            self._correct_from_raft(unlisted)
+            try:
+                self._correct_from_raft(unlisted)
+            except CallFailed:  # other clients must not wait for a leader
+                self._due_at.update(dict.fromkeys(unlisted, time.monotonic() + RAFT_SECONDS))
         for key in looked_up:
             if self._due_at.get(key, now + 1) <= now:
                 del self._due_at[key]
@@ -116,11 +126,16 @@ class CrashedSessions(Duty):
             if latest["session"]:
                 connection_id = rules.choose_connection(rows, latest, key in self._working)
                 self._set_connection(key, latest["session"], connection_id)
+                if connection_id is not None and key not in self._working:  # such as a QUIC client
+                    self._redelivery.note_return(key, 0)
             return True
         if not is_complete:
             return False
         # The broker has closed the connection, but takes the session offline only when a member tells it to.
-        sessions, is_complete = self._list("session", key)
+        try:
+            sessions, is_complete = self._list("session", key)
+        except CallFailed:  # this list has the last wills, which an older cluster stores on a member
+            return False
         for session in sessions:
             if all(session["connection_id"] != row["connection_id"] for row in rows):
                 self._set_connection(key, session, None)

@@ -18,6 +18,7 @@ from ...server import admin_lists, duties
 from ...server.admin_lists import Row, encode_subscription
 from ...server.cache_updates import Action, CacheUpdate, Resource, build_requests
 from ...server.client_events import Event
+from ...server.deliveries import DECOY_TENANT
 from ...server.mqtt_records import TENANT, Subscription, build_request, decode_session, decode_subscription
 from ..broker_cache import update_cache
 from ..broker_records import decode_readable, find_leader, read_broker_id
@@ -29,8 +30,11 @@ from ..rules.subscriptions import MAX_RECORD_BYTES, LateChanges, PersistentSessi
 from ..subscription_copy import SubscriptionCopy
 
 PROBE = "placement-center-agent"  # the client ID and the filter of the test subscription
-UNREACHABLE = "the members' updates do not reach the broker, so new subscriptions stay inactive"
+UNREACHABLE = (
+    "the members cannot reach the broker, so new subscriptions stay inactive; run the broker playbook"
+)
 ECHO_SECONDS = 0.3  # a member tells the broker of a write after it has stored it
+POLL_SECONDS = 0.9  # an endpoint keeps its connection for a second
 LATE_EVENTS = 500
 MAX_WRITES_PER_ROUND = 50  # so that the broker's list is still current at the last write
 REST_FACTOR = 40  # the pause after a comparison, relative to the processor time that it took
@@ -152,13 +156,16 @@ class Subscriptions(Duty):
 
     def _compare_after_change(self) -> float:
         """Compare the broker's subscriptions with raft's if raft has changed. Return the seconds to wait."""
-        leader, self._leader = self._leader or find_leader(self, METADATA), None
-        view = leader.read_status().get(METADATA)
+        try:
+            leader = self._leader = self._leader or find_leader(self, METADATA)
+            view = leader.read_status().get(METADATA)
+        except CallFailed:  # without a leader, no subscription changes
+            view = None
         if view is None or view.leader != view.id:
-            return 1
-        self._leader = leader
+            self._leader = None
+            return 2 * POLL_SECONDS
         if view.applied == self._compared_index or self.pod.stopping.is_set():
-            return 1
+            return POLL_SECONDS
         time.sleep(ECHO_SECONDS)
         processor_seconds = time.thread_time()
         missing = self._copy_active()
@@ -211,7 +218,8 @@ class Subscriptions(Duty):
 
     def _list_active(self, client_id_part: str = "") -> t.Iterator[Row]:
         path = admin_lists.build_list_path("subscribe", client_id_part)
-        return self._broker.stream_rows(path, timeout_seconds=LIST_TIMEOUT_SECONDS)
+        rows = self._broker.stream_rows(path, timeout_seconds=LIST_TIMEOUT_SECONDS)
+        return (row for row in rows if row["tenant"] != DECOY_TENANT)
 
     def _list_stored(self, leader: Endpoint) -> t.Iterator[Subscription]:
         return decode_readable(leader.stream(build_request("ListSubscribe")), decode_subscription)

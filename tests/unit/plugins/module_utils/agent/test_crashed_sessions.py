@@ -34,9 +34,16 @@ class Fleet(FakeBroker):
             }
         )
         self.sessions[client_id] = {
-            "tenant": "default", "client_id": client_id, "session_expiry": 60, "create_time": 1,
-            "is_contain_last_will": True, "last_will_delay_interval": 5, "connection_id": number,
-            "broker_id": 101, "reconnect_time": int(time.time()), "distinct_time": None,
+            "tenant": "default",
+            "client_id": client_id,
+            "session_expiry": 60,
+            "create_time": 1,
+            "is_contain_last_will": True,
+            "last_will_delay_interval": 5,
+            "connection_id": number,
+            "broker_id": 101,
+            "reconnect_time": int(time.time()),
+            "distinct_time": None,
         }
         self.stored_sessions = [
             admin_lists.encode_session(each, each["connection_id"]) for each in self.sessions.values()
