@@ -120,7 +120,7 @@ class Endpoint:
         headers: dict[str, str] = GRPC_WEB_HEADERS,
     ) -> t.Iterator[tuple[int, dict[str, str], t.Iterator[bytes]]]:
         deadline = time.monotonic() + timeout_seconds
-        if time.monotonic() - self._used_at > 1:  # a server that has restarted would fail the call
+        if time.monotonic() - self._used_at > 1.5:  # a server that has restarted would fail the call
             self.close()
         try:
             connection = self._connection or http.client.HTTPConnection(self.address)

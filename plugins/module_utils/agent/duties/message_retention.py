@@ -35,13 +35,16 @@ class MessageRetention(Duty):
     def __init__(self, pod: Pod) -> None:
         super().__init__(pod)
         self._applied_seconds = retention.DEFAULT_SECONDS  # 0 after a round that has failed
-        self._list_at = 0.0
+        self._list_at, self._has_seen_port = 0.0, False
         self._rounds_by_shard: dict[int, int] = {}  # by the hash of a shard's unique id
 
     def tick(self) -> float:
         while not self.pod.admitted.is_set():  # until then, other duties send the stored shards
             self.wait("the broker is starting", 1)
-        self.wait_for_port(self.pod.settings.mqtt_port, 1)  # the server has then loaded the stored records
+        # The server has loaded the stored records when this port opens.
+        if not self._has_seen_port:
+            self.wait_for_port(self.pod.settings.mqtt_port, 1)
+            self._has_seen_port = True
         leader = find_leader(self, METADATA)
         seconds = retention.parse_seconds([leader.read_key(retention.KEY).encode()])
         is_new = seconds != self._applied_seconds

@@ -27,6 +27,7 @@ from ..duty import Duty, Pod
 from ..grpc import CallFailed, Endpoint, NoAnswer
 from ..leaders import DATA, METADATA, Leaders
 from ..losers_shards import LosersShards
+from ..peers import read_status
 from ..rules.topic_repair import ShardNames, Waits, is_read_in_order, list_shards_to_read
 from ..volume.own_shards import read_offsets
 
@@ -51,6 +52,7 @@ class TopicRepair(Duty):
         self._broker = pod.connect(pod.settings.grpc_port)
         self._admin = pod.connect(pod.settings.http_port)
         self._may_start, self._has_checked = threading.Event(), threading.Event()
+        self._member: Endpoint | None = None  # the last known leader of the topics' raft group
         self._raft_index: int | None = None
         self._raft_read_at = self._round_ended_at = self._round_seconds = 0.0
         self._checked_state: object = None  # in which the last round found nothing to do
@@ -88,7 +90,10 @@ class TopicRepair(Duty):
         """Return a recent applied index of the topics' raft group."""
         pause_seconds = max(RAFT_POLL_SECONDS, RAFT_PAUSE_FACTOR * self._round_seconds)
         if self._raft_index is None or time.monotonic() >= self._raft_read_at + pause_seconds:
-            view = find_leader(self, DATA).read_status().get(DATA)
+            view = read_status(self._member).get(DATA) if self._member else None
+            if not view or view.leader != view.id:
+                self._member = find_leader(self, DATA)
+                view = self._member.read_status().get(DATA)
             self._raft_index, self._raft_read_at = view.applied if view else None, time.monotonic()
         return self._raft_index
 
