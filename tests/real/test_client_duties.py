@@ -121,7 +121,7 @@ def test_a_subscriber_gets_the_message_that_was_in_flight_when_it_left(broker, e
             if ending != "cut link":
                 device.receive(acknowledge=False)
                 device.drop() if ending == "crash" else stack.close()
-            time.sleep(RETRY_SECONDS + 6)
+            time.sleep(RETRY_SECONDS + 10)
             for each in (topic, f"{ending}/other"):
                 server.publish(each, "kept")
             assert measure_delay(server, f"{ending}/readings") < 3

@@ -127,7 +127,7 @@ class Redelivery:
             duty.retry(lambda: self._restore(subscription, topic))
 
     def _restore(self, subscription: Row, topic: str) -> None:
-        """Remove what is left of the decoy, and add the delivery entries unless the subscription has ended."""
+        """Remove the rest of the decoy, and add the delivery entries unless the subscription has ended."""
         updates = [
             deliveries.build_decoy_update(subscription, Action.DELETE),
             deliveries.build_decoy_topic_deletion(topic),

@@ -24,8 +24,9 @@ from ..broker_cache import update_cache
 from ..broker_records import decode_readable, find_leader
 from ..client_events import EventReader
 from ..duty import Duty, Pod
-from ..grpc import CallFailed
+from ..grpc import TIMEOUT_SECONDS, CallFailed
 from ..leaders import DATA
+from ..new_connections import NewConnections
 from ..redelivery import Redelivery
 from ..rules import crashed_sessions as rules
 from ..supervisor import start_thread
@@ -34,8 +35,9 @@ from ..tcp_peers import encode_peer, list_peers
 EVENTS_SECONDS, IDLE_SECONDS = 0.5, 0.9  # an endpoint keeps its connection for a second
 RECHECK_SECONDS = 1.0  # by then a member has sent the session of a connection that ended at once
 WATCH_SECONDS = 30  # how long after a change the event of the client's return can still arrive
-MAX_LOOKUPS_PER_ROUND = 100
-RAFT_SECONDS = 10
+ROUND_SECONDS = 0.3
+MAX_SINGLE_LOOKUPS = 100  # for more sessions, one list from raft is faster
+LIST_SECONDS, RAFT_RETRY_SECONDS = 60, 10
 EARLY_EVENTS = 500  # clients can connect before this duty's first look
 REST_FACTOR = 100  # the pause after a look at the sockets, relative to the processor time that it took
 
@@ -52,9 +54,11 @@ class CrashedSessions(Duty):
         self._events: EventReader | None = None
         self._events_due_at = 0.0
         self._redelivery = Redelivery(self)
+        self._new_connections = NewConnections(self, self._started_at)
         # All of these have keys of ``rules.compute_key``.
         self._working: dict[str, bytes] = {}  # the address of a client's latest connection
         self._broken: dict[str, bytes] = {}  # the same, for a connection that has ended or is silent
+        self._unseen: set[str] = set()  # the kernel has not shown that connection, which may use QUIC
         self._due_at: dict[str, float] = {}  # when to look at a client's session
         self._changed_at: dict[str, float] = {}
 
@@ -64,9 +68,11 @@ class CrashedSessions(Duty):
                 return 0
             self._events = EventReader(self, EARLY_EVENTS)
             start_thread(self._redelivery.run)
+            start_thread(self._new_connections.run)
         if time.monotonic() >= self._events_due_at:
             self._read_events(self._events)
-        if not self._working and not self._broken:
+        self._note_stored_connections()
+        if not (self._working or self._broken or self._due_at):
             return IDLE_SECONDS
         processor_seconds = time.thread_time()
         self._watch_sockets()
@@ -80,6 +86,7 @@ class CrashedSessions(Duty):
             if event.kind == CONNECTED and event.time_ms >= times.get(key, self._started_at * 1000):
                 times[key], self._working[key] = event.time_ms, encode_peer(event.subject)
                 self._broken.pop(key, None)
+                self._unseen.add(key)
                 self._redelivery.note_return(key, event.time_ms / 1000 - 0.1)
                 if key in self._changed_at:
                     self._due_at[key] = 0
@@ -87,8 +94,21 @@ class CrashedSessions(Duty):
         self._changed_at = {key: at for key, at in self._changed_at.items() if now - at < WATCH_SECONDS}
         self._events_due_at = now + EVENTS_SECONDS
 
+    def _note_stored_connections(self) -> None:
+        """Look at new connections without an event. A dead one can also have replaced a working one."""
+        while self._new_connections.batches:
+            keys = self._new_connections.batches.popleft()
+            for key in keys:
+                if key not in self._working or len(keys) <= MAX_SINGLE_LOOKUPS:
+                    self._due_at.setdefault(key, 0)
+
     def _watch_sockets(self) -> None:
         peers = list_peers()
+        self._unseen = {
+            key
+            for key in self._unseen
+            if (peer := self._working.get(key, self._broken.get(key))) and peer not in peers
+        }
         for key in [key for key, peer in self._working.items() if not peers.get(peer)]:
             self._broken[key], self._due_at[key] = self._working.pop(key), 0
             self._redelivery.note_departure(key)
@@ -103,15 +123,19 @@ class CrashedSessions(Duty):
         """Return whether a session was due."""
         now = time.monotonic()
         due = [key for key, due_at in self._due_at.items() if due_at <= now]
-        if len(due) > MAX_LOOKUPS_PER_ROUND:
+        if len(due) > MAX_SINGLE_LOOKUPS:
             with contextlib.suppress(CallFailed):  # the broker's lists are slower, but need no member
                 self._correct_from_raft(due)
-        looked_up = [key for key in due if key in self._due_at][:MAX_LOOKUPS_PER_ROUND]
-        if unlisted := [key for key in looked_up if not self._correct_from_lists(key)]:
+        looked_up, unlisted, deadline = [], [], time.monotonic() + ROUND_SECONDS
+        for key in reversed(due):  # the latest crash must not wait behind many earlier ones
+            if key in self._due_at and time.monotonic() < deadline:
+                looked_up.append(key)
+                unlisted += [] if self._correct_from_lists(key) else [key]
+        if unlisted:
             try:
                 self._correct_from_raft(unlisted)
             except CallFailed:  # other clients must not wait for a leader
-                self._due_at.update(dict.fromkeys(unlisted, time.monotonic() + RAFT_SECONDS))
+                self._due_at.update(dict.fromkeys(unlisted, time.monotonic() + RAFT_RETRY_SECONDS))
         for key in looked_up:
             if self._due_at.get(key, now + 1) <= now:
                 del self._due_at[key]
@@ -137,7 +161,7 @@ class CrashedSessions(Duty):
         except CallFailed:  # this list has the last wills, which an older cluster stores on a member
             return False
         for session in sessions:
-            if all(session["connection_id"] != row["connection_id"] for row in rows):
+            if all(session["connection_id"] != row["connection_id"] for row in filter(rules.is_open, rows)):
                 self._set_connection(key, session, None)
         return is_complete or bool(sessions)
 
@@ -156,16 +180,23 @@ class CrashedSessions(Duty):
             record = admin_lists.encode_session(session, connection_id)
             update_cache(self, [CacheUpdate(Resource.SESSION, record, Action.UPDATE)])
             self._due_at[key] = time.monotonic() + RECHECK_SECONDS
+            if connection_id is None and key not in self._broken:
+                self._redelivery.note_departure(key)
             self.counters["taken_offline" if connection_id is None else "taken_online"] += 1
 
     def _correct_from_raft(self, keys: list[str]) -> None:
         """Correct the stored ones of these sessions. Raft has no clean session of MQTT 3.1.1."""
-        leader, wanted, found = find_leader(self, DATA), set(keys), []
-        if len(keys) <= MAX_LOOKUPS_PER_ROUND and all(map(rules.is_complete_id, keys)):
-            requests = [build_request("ListSession", TENANT, key) for key in keys]
+        # Raft does not show whether a connection works, so the kernel must have shown the connection.
+        wanted = {key for key in keys if key in self._broken and key not in self._unseen}
+        wanted.update(key for key in keys if key in self._working and key in self._changed_at)
+        if not wanted:
+            return
+        leader, found = find_leader(self, DATA), []
+        if len(wanted) <= MAX_SINGLE_LOOKUPS and all(map(rules.is_complete_id, wanted)):
+            requests = [(build_request("ListSession", TENANT, key), TIMEOUT_SECONDS) for key in wanted]
         else:
-            requests = [build_request("ListSession")]
-        records = (record for request in requests for record in leader.stream(request, RAFT_SECONDS))
+            requests = [(build_request("ListSession"), LIST_SECONDS)]
+        records = (record for request in requests for record in leader.stream(*request))
 
         def select() -> t.Iterator[CacheUpdate]:
             for session in decode_readable(records, decode_session_connection):
@@ -181,5 +212,6 @@ class CrashedSessions(Duty):
 
         update_cache(self, select())
         self.counters["corrected_from_raft"] += len(found)
+        self._unseen.update(wanted.difference(found))  # raft need not be asked again
         for key in found:
             self._due_at.pop(key, None)

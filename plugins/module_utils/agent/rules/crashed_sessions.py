@@ -29,6 +29,11 @@ def is_complete_id(key: str) -> bool:
     return len(key) <= MAX_KEY_CHARACTERS
 
 
+def is_open(row: Row) -> bool:
+    """Return whether the broker has not yet seen the end of a listed connection."""
+    return bool(row["network_connection"]) and not row["network_connection"]["mark_close"]
+
+
 def choose_connection(rows: t.Sequence[Row], latest: Row, is_responsive: bool) -> int | None:
     """Return the connection that must get a client's messages, or None if the broker must keep them.
 
@@ -40,8 +45,9 @@ def choose_connection(rows: t.Sequence[Row], latest: Row, is_responsive: bool) -
     newest = max(rows, key=lambda row: row["connection_id"])
     if named is not None and named > newest["connection_id"]:  # the list is only a sample
         return int(named)
-    network = newest["network_connection"]
-    if not network or network["mark_close"]:
+    if not is_open(newest):
         return None
-    is_working = is_responsive or newest is not latest or network["connection_type"] == "QUIC"
+    is_working = (
+        is_responsive or newest is not latest or newest["network_connection"]["connection_type"] == "QUIC"
+    )
     return int(newest["connection_id"]) if is_working else None

@@ -11,7 +11,11 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.duties import crashed_sessions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import admin_lists
 
+from tests.integration.support.eventually import wait_until
+
 from .fake_broker import FakeBroker
+
+HOST = "127.0.18.83"  # another program can use the same source port with 127.0.0.1
 
 
 class Fleet(FakeBroker):
@@ -22,9 +26,11 @@ class Fleet(FakeBroker):
         self.duty.pod.admitted.set()
 
     def connect(self, client_id):
-        client = self._stack.enter_context(socket.create_connection(self._listener.getsockname()))
+        client = self._stack.enter_context(
+            socket.create_connection(self._listener.getsockname(), 5, (HOST, 0))
+        )
         self._stack.enter_context(self._listener.accept()[0])
-        number, address = len(self.connections) + 1, f"127.0.0.1:{client.getsockname()[1]}"
+        number, address = len(self.connections) + 1, f"{HOST}:{client.getsockname()[1]}"
         self.connections.append(
             {
                 "client_id": client_id,
@@ -74,9 +80,8 @@ def test_only_sessions_whose_connection_has_ended_go_offline_whatever_their_ids(
     fleet.events += ["no event", "[]", '{"value": {"ts": 1}}']
     assert fleet.list_offline() == []
     requests = len(fleet.server.requests)
-    assert fleet.list_offline() == [] and {method for method, _ in fleet.server.requests[requests:]} == {
-        "read"
-    }
+    assert fleet.list_offline() == []
+    assert "client/list" not in {method for method, _body in fleet.server.requests[requests:]}
 
     clients[0].setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))  # a reset
     for client in clients:
@@ -120,6 +125,18 @@ def test_a_disconnected_client_goes_offline_although_no_member_tells_the_broker(
     client.close()
     fleet.connections.clear()
     assert fleet.list_offline() == ["device"]
+
+
+@pytest.mark.parametrize("has_returned", [False, True])
+def test_a_connection_that_ended_before_it_was_accepted_does_not_keep_the_session(fleet, has_returned):
+    fleet.connect("device").close()
+    fleet.events.clear()
+    fleet.connections[0]["network_connection"] = None
+    if has_returned:
+        fleet.connect("device")
+        fleet.sessions["device"]["connection_id"] = 1  # the broker finishes the first connection last
+    wait_until(fleet.list_offline, lambda _offline: fleet.sessions["device"]["connection_id"] != 1, pause=0.1)
+    assert fleet.sessions["device"]["connection_id"] == (2 if has_returned else None)
 
 
 def test_a_silent_client_is_offline_until_it_acknowledges_packets_again(fleet, monkeypatch):
