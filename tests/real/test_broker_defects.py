@@ -19,7 +19,6 @@ from tests.real.support.mqtt import PORT
 from tests.real.support.raw_mqtt import RawClient
 
 TOPIC_COUNT = 100
-STALL_SECONDS = 5  # the server retries for 6 s if the socket is closed, and for 20 s if it is only silent
 
 
 @pytest.fixture(scope="module")
@@ -51,13 +50,6 @@ def subscribe_to_new_topic(broker, client, topic, qos=1):
     assert client.receive().payload == "first"
 
 
-def measure_delivery_seconds(publisher, subscriber, topic):
-    started_at = time.monotonic()
-    publisher.publish(topic, "measured")
-    subscriber.receive_until("measured")
-    return time.monotonic() - started_at
-
-
 def test_a_new_broker_accepts_more_than_5000_connections_from_one_address(broker, connect):
     _soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
@@ -69,24 +61,6 @@ def test_a_new_broker_accepts_more_than_5000_connections_from_one_address(broker
                 stream.setblocking(False)
                 with pytest.raises(BlockingIOError):
                     stream.recv(1)
-
-
-@pytest.mark.parametrize("qos", [0, 1])
-def test_a_crashed_subscriber_loses_messages_and_at_qos_1_delays_all_clients(broker, connect, row, qos):
-    commands, readings = f"commands/{qos}", f"readings/{qos}"
-    with connect("server", clean=True) as server, connect(f"device-{qos}") as device:
-        subscribe_to_new_topic(broker, server, readings)
-        subscribe_to_new_topic(broker, device, commands, qos)
-        device.drop()
-        server.publish(commands, "lost")
-        # The first message can overtake the command. The third follows a complete pass of the delivery loop.
-        seconds = max(measure_delivery_seconds(server, server, readings) for _number in range(3))
-        row("delay of another client", f"{seconds:.1f} s")
-        assert (seconds > STALL_SECONDS) == (qos == 1)
-
-        with connect(f"device-{qos}") as reconnected:
-            server.publish(commands, "new")
-            assert reconnected.has_session and "lost" not in reconnected.receive_until("new")
 
 
 def test_no_client_gets_a_message_while_the_broker_waits_for_one_puback(broker, connect):

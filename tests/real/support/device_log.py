@@ -18,7 +18,6 @@ class DeviceLog(SensorLog):
     wills: dict[bytes, str] = field(default_factory=dict)  # the topic by payload, once a broker has the will
     arrived_wills: set[bytes] = field(default_factory=set)
     crashes: dict[str, list[Period]] = field(default_factory=dict)  # as in ``Evidence``
-    departures: dict[str, list[Period]] = field(default_factory=dict)
     counts: collections.Counter[str] = field(default_factory=collections.Counter)
 
     def record_delivery(self, topic: str, payload: bytes, now: float) -> None:

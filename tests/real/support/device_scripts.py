@@ -83,7 +83,6 @@ class Scripts:
                     fetched_at = time.monotonic() if link.is_open else fetched_at
                 has_crashed = link.is_open and (will_drop or not link.is_accepted)
                 departure = Period(now := time.monotonic(), now + (UNNOTICED_SECONDS if has_crashed else 1))
-                self._log.departures.setdefault(inbox, []).append(departure)
                 if has_crashed:
                     self._log.crashes.setdefault(inbox, []).append(Period(fetched_at, departure.end))
                     link.drop()

@@ -54,7 +54,7 @@ class Devices(Background):
     def account(self, evidence: Evidence, start: float = 0, timeout_seconds: float = 120) -> Account:
         """Wake the meters, wait for the messages that were sent since ``start``, and return their account."""
         period = Period(start, time.monotonic())
-        evidence = dataclasses.replace(evidence, crashes=self.log.crashes, departures=self.log.departures)
+        evidence = dataclasses.replace(evidence, crashes=self.log.crashes)
 
         def read_account() -> Account:
             return account_for(list(self.log.readings.values()), period, evidence)

@@ -16,7 +16,7 @@ from .sensor_log import Reading
 
 POWER_LOSS_SECONDS = 2
 KEEPALIVE_SECONDS = 10  # of the devices
-UNNOTICED_SECONDS = 2 * KEEPALIVE_SECONDS + 2  # after a dropped link; the broker checks once a second
+UNNOTICED_SECONDS = 2  # until the agent has taken a crashed client's session offline
 TOPIC_TIMEOUT_SECONDS = 5  # how long the broker waits for the members to announce a new topic
 READ_DELAY_SECONDS = 1  # a client can read a PUBACK this long after the broker has sent it
 
@@ -25,8 +25,6 @@ NEW_TOPIC = "first MQTT 3.1.1 message of a topic while a member was down"
 FAILED_FIRST_WRITE = "first MQTT 3.1.1 message of a topic, whose creation failed or timed out"
 CRASHED_SUBSCRIBER = "crashed subscriber"
 RESTORE = "newer than a restored backup"
-# The broker takes a client for connected until the members have stored and announced its departure.
-UNSTORED_DEPARTURE = "subscriber left while a member was down or the broker's address was new"
 
 
 class Period(t.NamedTuple):
@@ -46,13 +44,10 @@ class Evidence:
 
     member_outages: list[Period] = field(default_factory=list)
     failed_writes: list[Period] = field(default_factory=list)  # in which the broker's count has risen
-    new_broker_addresses: list[Period] = field(default_factory=list)  # until DNS caches have expired
     power_cuts: list[float] = field(default_factory=list)
     restores: list[Period] = field(default_factory=list)  # from the backup's start to the old broker's stop
     # By the topic of a subscriber: from its last complete visit until the broker must notice its crash.
     crashes: dict[str, list[Period]] = field(default_factory=dict)
-    # By the topic of a subscriber: the times in which the broker learns that the subscriber has left.
-    departures: dict[str, list[Period]] = field(default_factory=dict)
 
     def was_member_down(self, start: float, end: float = math.inf) -> bool:
         """Return whether a member was down at any moment of this time."""
@@ -125,8 +120,4 @@ def _find_cause(reading: Reading, is_new_topic: bool, is_first: bool, evidence: 
         return FAILED_FIRST_WRITE
     if any(was_acknowledged_in(*crash) for crash in evidence.crashes.get(reading.topic, ())):
         return CRASHED_SUBSCRIBER
-    for start, end in evidence.departures.get(reading.topic, ()):
-        is_unannounced = _overlaps([*evidence.member_outages, *evidence.new_broker_addresses], start, end)
-        if is_unannounced and was_acknowledged_in(start, end + UNNOTICED_SECONDS):
-            return UNSTORED_DEPARTURE
     return ""

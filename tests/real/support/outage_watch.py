@@ -22,7 +22,6 @@ from .losses import Evidence, Period
 
 INTERVAL_SECONDS = 1
 BROKER_INTERVAL_SECONDS = 3
-DNS_CACHE_SECONDS = 30
 _FAILED_WRITES = re.compile(rb'^storage_engine_ops_fail_total\{operation="write"\} (\d+)$', re.M)
 
 
@@ -68,7 +67,7 @@ class OutageWatch(Background):
     def __init__(self, cluster: Cluster) -> None:
         super().__init__()
         self._cluster = cluster
-        self._failed_count, self._counted_at, self._broker_address = 0, 0.0, self._read_broker_address()
+        self._failed_count, self._counted_at = 0, 0.0
         self.evidence = Evidence()
 
     def run(self) -> None:
@@ -83,17 +82,7 @@ class OutageWatch(Background):
                     outages[-1] = outages[-1]._replace(end=time.monotonic())
                 was_up, up_at = is_up, started_at if is_up else up_at
                 if started_at > self._counted_at + BROKER_INTERVAL_SECONDS:
-                    self._record_broker_address()
                     self._record_failed_writes()
-
-    def _read_broker_address(self) -> str:
-        return str((self._cluster.find("pod", POD) or {"status": {}})["status"].get("podIP", ""))
-
-    def _record_broker_address(self) -> None:
-        address, now = self._read_broker_address(), time.monotonic()
-        if address != self._broker_address:
-            self.evidence.new_broker_addresses.append(Period(now, now + DNS_CACHE_SECONDS))
-        self._broker_address = address
 
     def _record_failed_writes(self) -> None:
         started_at = time.monotonic()

@@ -17,8 +17,6 @@ EVIDENCE = Evidence(
     power_cuts=[200],
     restores=[Period(300, 350)],
     crashes={"inbox": [Period(400, 430)]},
-    new_broker_addresses=[Period(500, 530)],
-    departures={"inbox": [Period(60, 61), Period(125, 126), Period(510, 511)]},
 )
 
 
@@ -49,8 +47,7 @@ EVIDENCE = Evidence(
         ("inbox", True, 398, 399, ""),
         ("inbox", True, 431, 432, ""),
         ("old", True, 410, 411, ""),
-        ("inbox", True, 128, 129, losses.UNSTORED_DEPARTURE),
-        ("inbox", True, 513, 514, losses.UNSTORED_DEPARTURE),
+        ("inbox", True, 128, 129, ""),
         ("inbox", True, 63, 64, ""),
         ("inbox", True, 160, 161, ""),
     ],
