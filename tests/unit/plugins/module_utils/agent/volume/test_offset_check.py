@@ -6,6 +6,8 @@ import pytest
 
 from tests.integration.support.eventually import wait_until
 
+from .world import build_reply
+
 
 def test_broker_start_moves_only_consumer_offsets_that_are_past_a_topics_end_back_to_that_end(world):
     odd = "'\"$(id) a[`id`] \\x00 %s ü\n"
@@ -90,3 +92,25 @@ def test_agent_that_is_killed_during_the_offset_check_repeats_the_check(world):
         wait_until(lambda: "SaveOffsetData" in dict(world.member.requests))
     world.member.replies["SaveOffsetData"] = world.save_offset
     assert world.restart() and list(world.offsets.values()) == [3]
+
+
+# The test's servers would need minutes for the calls about single shards and groups.
+WITHOUT_SINGLE_CALLS = """
+patch("volume.own_shards", read_offsets=lambda *_arguments: types.SimpleNamespace(start=0, end=1000))
+patch("volume.offset_check", _move_past_end=lambda *_arguments: 0)
+"""
+
+
+def test_check_of_ten_thousand_topics_and_subscriptions_needs_little_memory(world):
+    def measure_peak_kib():
+        with world.start(code=WITHOUT_SINGLE_CALLS):
+            world.wait_until_admitted()
+            assert not world.read_problem()
+            return world.agent.read_usage("VmHWM")
+
+    empty = measure_peak_kib()
+    world.replace_pod()
+    world.ends = {f"plant/line-7/device-{number:05}/command": 1000 for number in range(10_000)}
+    world.subscriptions = [(f"device-{number:05}", topic) for number, topic in enumerate(world.ends)]
+    world.private.replies["UpdateCache"] = build_reply()
+    assert measure_peak_kib() - empty < 4 * 1024

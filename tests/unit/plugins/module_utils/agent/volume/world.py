@@ -132,13 +132,13 @@ class World:
             self.offsets[shared or f"directly_sub_{client}_{topic_filter}_{topic}", topic] = position
 
     @contextlib.contextmanager
-    def start(self, server="exec sleep 600"):
+    def start(self, server="exec sleep 600", code=""):
         """Run the agent, and yield its process. The file ``starts`` lists the starts of the server."""
         (self.folder / "starts").write_text("")
         with AgentProcess(
             self.folder,
             ["lost-writes"],
-            FAULTY_SYNC,
+            FAULTY_SYNC + code,
             ["sh", "-c", f'echo "port=$ROBUST_MQ_SERVER_GRPC_PORT" >>starts; {server}'],
             data_dir=str(self.folder / "data"),
             config_file=str(self.folder / "config"),
