@@ -21,6 +21,7 @@ class FullVolume(Duty):
     """A readiness probe would not be enough, because connected clients stay."""
 
     name = FULL_VOLUME
+    _has_opened_port = False
 
     def prepare(self) -> None:
         """Wait until the server can run."""
@@ -37,9 +38,10 @@ class FullVolume(Duty):
 
     def tick(self) -> float | None:
         """Kill the server if the space is short. A graceful stop would let a flush fail meanwhile."""
-        shortage = free_space.explain_shortage(self._measure())
         # Until it opens a port, the server is turning its write-ahead files into tables, and has no client.
-        if not shortage or not self.pod.is_listening(self.pod.settings.grpc_port):
+        self._has_opened_port = self._has_opened_port or self.pod.is_listening(self.pod.settings.grpc_port)
+        shortage = free_space.explain_shortage(self._measure()) if self._has_opened_port else ""
+        if not shortage:
             return CHECK_SECONDS
         with contextlib.suppress(ProcessLookupError):
             os.kill(self.pod.server_pid, signal.SIGKILL)

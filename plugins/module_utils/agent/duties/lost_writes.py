@@ -111,6 +111,8 @@ class LostWrites(Duty):
         # as soon as it gets SIGTERM. The port of a server that is still starting is closed too.
         is_stopping = self._has_listened and pod.stopping.is_set() and not self._is_marked
         has_stopped = is_stopping and (has_exited or not pod.is_listening(settings.mqtt_port))
+        if not has_stopped and self._files.is_unchanged():
+            return
         self._is_deleted = _is_deleted(settings.data_dir)
         self._files.sync_messages()
         if has_stopped:

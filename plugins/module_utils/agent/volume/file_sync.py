@@ -16,16 +16,30 @@ class FileSync:
     """Syncs the files that have changed since the previous call. Not thread-safe."""
 
     def __init__(self, data_dir: str) -> None:
-        self._data_dir = data_dir
+        self._data_dir, self._folder = data_dir, f"{data_dir}/_rocksdb"
         self._versions: dict[str, tuple[int, int]] = {}  # a path -> its size and time before its last sync
-        self._newest_number = 0
+        self._newest_number, self._newest_log = 0, ""
+        self._signature: tuple[int, ...] = ()
+        self._quiet_rounds = 0
+
+    def is_unchanged(self) -> bool:
+        """Return True if ``sync_messages`` has nothing to do. On an idle server, this costs a third of it."""
+        previous, self._signature = self._signature, ()
+        try:
+            log, folder = os.stat(self._newest_log), os.stat(self._folder)
+        except OSError:
+            return False
+        self._signature = log.st_size, log.st_mtime_ns, folder.st_mtime_ns
+        self._quiet_rounds = self._quiet_rounds + 1 if self._signature == previous else 0
+        # The folder's time can be too coarse to show a second change, so some quiet rounds do not count.
+        return self._quiet_rounds > 1 and self._quiet_rounds % 20 != 0
 
     def sync_messages(self) -> None:
         """Sync the write-ahead files; all files if the server's release has none.
 
         An old server has up to a hundred such files, but never returns to an earlier one.
         """
-        folder, names = f"{self._data_dir}/_rocksdb", []
+        folder, names, self._newest_log = self._folder, [], ""  # until this sync has succeeded
         with contextlib.suppress(FileNotFoundError):
             names = os.listdir(folder)
         logs = sorted((int(name[:-4]), name) for name in names if name[-4:] == ".log" and name[:-4].isdigit())
@@ -33,7 +47,7 @@ class FileSync:
             self.sync_all()
             return
         self._sync([f"{folder}/{name}" for number, name in logs if number >= self._newest_number])
-        self._newest_number = logs[-1][0]
+        self._newest_number, self._newest_log = logs[-1][0], f"{folder}/{logs[-1][1]}"
 
     def sync_all(self) -> None:
         """Sync every file of the volume but RocksDB's tables, which the server syncs."""
