@@ -7,6 +7,8 @@ from __future__ import annotations
 import collections
 import contextlib
 import errno
+import os
+import signal
 import socket
 import threading
 import time
@@ -32,6 +34,11 @@ class Pod:
     def connect(self, port: int) -> Endpoint:
         """Return an endpoint for a port of this pod."""
         return Endpoint(f"127.0.0.1:{port}")
+
+    def kill_server(self) -> None:
+        """End the server at once. The container then exits, and Kubernetes starts it again."""
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(self.server_pid, signal.SIGKILL)
 
     def is_listening(self, port: int) -> bool:
         """Return whether a server in this pod has opened a TCP port.

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import contextlib
 import os
-import signal
 
 from ...server.broker_volume import VOLUME_FULL
 from ...server.duties import FULL_VOLUME
@@ -43,8 +42,7 @@ class FullVolume(Duty):
         shortage = free_space.explain_shortage(self._measure()) if self._has_opened_port else ""
         if not shortage:
             return CHECK_SECONDS
-        with contextlib.suppress(ProcessLookupError):
-            os.kill(self.pod.server_pid, signal.SIGKILL)
+        self.pod.kill_server()
         self.set_problem(f"{VOLUME_FULL}: {shortage}")
         return None
 

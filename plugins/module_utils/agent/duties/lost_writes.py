@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import os
-import signal
 import threading
 import time
 
@@ -60,7 +59,7 @@ class LostWrites(Duty):
             self.log(
                 "the server has emptied a shard without stored offsets, and restarts to repair the shard"
             )
-            os.kill(self.pod.server_pid, signal.SIGKILL)
+            self.pod.kill_server()
             while True:
                 self.wait("starting: the server restarts to repair a shard", 1)
         start_thread(self._shards.keep_recording, self._record_seconds)
@@ -90,8 +89,12 @@ class LostWrites(Duty):
             started_at, is_last = time.monotonic(), self._has_exited
             try:
                 self._sync(is_last)
-            except WritesLost:
+            except WritesLost as error:
+                # The server would go on acknowledging messages. It starts again only if it can sync.
                 self._token.withdraw()
+                self.set_problem(f"{SYNC_STALLED}: the server is stopped, because a sync has failed: {error}")
+                self.pod.kill_server()
+                return
             except OSError:
                 pass  # ``tick`` reports the missing syncs
             else:

@@ -5,11 +5,12 @@
 from __future__ import annotations
 
 import contextlib
+import errno
 import os
 
 
 class WritesLost(OSError):
-    """A sync has failed. The kernel may have dropped the data, although a later sync succeeds."""
+    """The storage has rejected a write. The kernel may have dropped the data, although a later sync succeeds."""
 
 
 class FileSync:
@@ -79,6 +80,9 @@ def _sync_path(path: str) -> None:
     try:
         os.fdatasync(descriptor)
     except OSError as error:
-        raise WritesLost(error.errno, error.strerror) from error
+        if error.errno in (errno.EIO, errno.ENOSPC, errno.EDQUOT, errno.EROFS):
+            raise WritesLost(error.errno, error.strerror) from error
+        if error.errno != errno.EINVAL:  # some file systems cannot sync a folder
+            raise
     finally:
         os.close(descriptor)

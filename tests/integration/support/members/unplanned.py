@@ -99,7 +99,8 @@ def cut_power(cluster: Cluster, pod: str) -> t.Iterator[float]:
         cut_at = time.monotonic()
         fcntl.ioctl(volume, SHUT_DOWN_FILE_SYSTEM, WITHOUT_FLUSH)
         os.close(volume)
-        os.kill(pid, signal.SIGKILL)
+        with contextlib.suppress(ProcessLookupError):  # the broker's agent kills a server that cannot sync
+            os.kill(pid, signal.SIGKILL)
         kubectl("delete", "pod", pod, "-n", cluster.namespace, "--now")
         wait_until(
             lambda: not any(pathlib.Path("/sys/fs").glob(f"*/{device}")), message="the volume stays mounted"

@@ -125,8 +125,18 @@ def test_failing_or_hanging_syncs_are_reported_until_one_succeeds_and_leave_no_c
         process.terminate()
         assert process.wait(60) == 128 + signal.SIGTERM
     assert not world.read_lines("data/.clean-stop")
-    # The kernel may drop the data of a failed sync, even if the pod stays.
-    assert bool(list(world.folder.glob("memory/*/token"))) == (fault == "hangs")
+
+
+def test_server_is_killed_when_the_storage_rejects_a_write_and_the_next_start_checks_the_offsets(world):
+    world.ends = {"topic": 3}
+    with world.start() as process:
+        world.wait_until_admitted()
+        world.wait_for_syncs(1)
+        (world.folder / "loses").touch()
+        (world.folder / "data/_rocksdb/000001.log").write_text("message")
+        assert process.wait(60) == 128 + signal.SIGKILL
+    (world.folder / "loses").unlink()
+    assert world.restart()
 
 
 def test_deleted_data_folder_is_reported(world):

@@ -26,7 +26,7 @@ from tests.integration.support.members.messages import encode_field
 from ..agent_process import AgentProcess
 from ..fake_members import TRAILER, build_stream, run_server, set_status
 
-# The syncs are logged, and obey the files "fails" and "hangs".
+# The syncs are logged, and obey the files "hangs", "fails" and "loses".
 FAULTY_SYNC = """
 import errno, os
 
@@ -34,6 +34,8 @@ def fdatasync(descriptor):
     while os.path.exists("hangs"):
         time.sleep(0.02)
     if os.path.exists("fails"):
+        raise OSError(errno.EINTR, "Interrupted system call")
+    if os.path.exists("loses"):
         raise OSError(errno.EIO, "Input/output error")
     with open("synced", "a") as log:
         print(os.path.basename(os.readlink(f"/proc/self/fd/{descriptor}")), file=log)
