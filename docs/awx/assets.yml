@@ -821,10 +821,10 @@ job_templates:
           - <<: *number
             variable: pc_keep_last
             question_name: Keep last (pc_keep_last)
-            question_description: How many of the newest backups to keep. If all three numbers are 0, every backup is kept. The default is 0.
+            question_description: How many of the newest backups to keep. If all three numbers are empty or 0, every backup is kept.
             max: 1000
-          - {<<: *number, variable: pc_keep_daily, question_name: Keep daily (pc_keep_daily), question_description: The default is 0., max: 1000}
-          - {<<: *number, variable: pc_keep_weekly, question_name: Keep weekly (pc_keep_weekly), question_description: The default is 0., max: 1000}
+          - {<<: *number, variable: pc_keep_daily, question_name: Keep daily (pc_keep_daily), question_description: A number of days., max: 1000}
+          - {<<: *number, variable: pc_keep_weekly, question_name: Keep weekly (pc_keep_weekly), question_description: A number of weeks., max: 1000}
           - *timeout
           - *small_backup
           - <<: *number
@@ -840,6 +840,10 @@ job_templates:
             variable: pc_grade_c
             question_name: Allow grade C (pc_grade_c)
             question_description: Let restic copy a running member's files, which can change during the copy. The default is false.
+          - <<: *flag
+            variable: pc_rotate_password
+            question_name: Change the repository's password (pc_rotate_password)
+            question_description: Switch to RESTIC_NEW_PASSWORD in the backup Secret, and take no backup. The default is false.
     natural_key: *backup
   - <<: *template
     name: placement-center kept backups and volumes

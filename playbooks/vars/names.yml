@@ -102,6 +102,7 @@ backup_allow_small: "{{ pc_allow_small | default('') | robustmq.placement_center
 backup_keep_last: "{{ pc_keep_last | default('') | robustmq.placement_center.given(omit) }}"
 backup_keep_daily: "{{ pc_keep_daily | default('') | robustmq.placement_center.given(omit) }}"
 backup_keep_weekly: "{{ pc_keep_weekly | default('') | robustmq.placement_center.given(omit) }}"
+backup_rotate_password: "{{ pc_rotate_password | default('') | robustmq.placement_center.given(false) }}"
 backup_list_kept: "{{ pc_list_kept | default('') | robustmq.placement_center.given(false) }}"
 backup_delete_kept: "{{ pc_delete_kept | default('') | robustmq.placement_center.structured(omit) }}"
 backup_signing_key_file: >-

@@ -97,18 +97,22 @@ options:
       - The newest verified backup and the newest complete backup are never removed. Nothing is removed after
         a failed backup.
       - Backups from before the cluster was recreated or restored are neither counted nor removed.
+      - Without any of the three rules, all backups are kept.
     type: int
-    default: 0
   keep_daily:
     description: Number of days for which to keep that day's newest verified backup. Only days with a verified
       backup are counted. V(0) turns this rule off.
     type: int
-    default: 0
   keep_weekly:
     description: Number of weeks for which to keep that week's newest verified backup. Only weeks with a
       verified backup are counted. V(0) turns this rule off.
     type: int
-    default: 0
+  rotate_password:
+    description: Change the restic repository's password to the value of C(RESTIC_NEW_PASSWORD) in the Secret
+      O(secret), instead of creating a backup. That value then becomes the Secret's C(RESTIC_PASSWORD).
+    type: bool
+    default: false
+    version_added: "0.7.0"
   list_kept:
     description: List the cluster's backups and kept volumes, instead of creating a backup.
     type: bool
@@ -143,6 +147,18 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+keep_outside:
+  description: The commands that save what a restore needs after the namespace is lost. Empty unless this is
+    the first backup to its destination, or the repository's password has changed.
+  type: list
+  elements: str
+  returned: after a backup or a change of the password
+  version_added: "0.7.0"
+password_changed:
+  description: Whether this run has finished a change of the repository's password.
+  type: bool
+  returned: with O(rotate_password)
+  version_added: "0.7.0"
 listed:
   description: One line for each backup and each kept volume.
   type: list
@@ -270,6 +286,7 @@ SPEC: dict[str, t.Any] = {
     "confirm": {"type": "str", "default": ""},
     "delete_kept": {"type": "list", "elements": "str", "default": []},
     "list_kept": {"type": "bool", "default": False},
+    "rotate_password": {"type": "bool", "default": False, "no_log": False},
     **BACKUP_SPEC,
     **OBJECT_DEFAULTS_SPEC,
 }

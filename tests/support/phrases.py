@@ -18,6 +18,8 @@ class Phrase(enum.StrEnum):
     COPY_OPENED = "opened the copy; last log index"
     RESTIC_STORED = "stored restic snapshot "
     RESTIC_READ_BACK = "read every file back from the repository"
+    RESTIC_KEY_ADDED = "added a key for the new password"
+    RESTIC_KEY_REMOVED = "removed a key of the old password"
     COLD_COPY_STOPS_MEMBER = "for a cold copy; the other members"
     COLD_COPY_STARTS_MEMBER = "replicas after the cold copy"
     RESTORE_STOPS_MEMBERS = "to zero to stop all members"

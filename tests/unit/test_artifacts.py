@@ -144,5 +144,5 @@ def test_backup_after_a_restore_targets_the_restored_cluster() -> None:
     ]
     assert [task["vars"] for task in includes] == [
         {f"backup_{part}": f"{{{{ restore_{part} }}}}" for part in ("namespace", "name", "profile")}
-        | {"backup_list_kept": False, "backup_delete_kept": []}
+        | {"backup_list_kept": False, "backup_rotate_password": False, "backup_delete_kept": []}
     ]

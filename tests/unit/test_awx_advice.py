@@ -42,8 +42,14 @@ QUESTIONS = [question for each in SURVEYS for question in each["related"]["surve
 NOT_ASKED = {
     "deploy": {"pc_canary"},  # messages name the upgrade playbook
     "recover": {"pc_canary"},
-    "hibernate": {"pc_list_kept", "pc_delete_kept", "pc_confirm", "pc_ordinal"},  # of the backup playbook
-    "restore": {"pc_list_kept", "pc_delete_kept", "pc_ordinal"},
+    "hibernate": {
+        "pc_list_kept",
+        "pc_rotate_password",
+        "pc_delete_kept",
+        "pc_confirm",
+        "pc_ordinal",
+    },  # of the backup playbook
+    "restore": {"pc_list_kept", "pc_rotate_password", "pc_delete_kept", "pc_ordinal"},
     "schedule": {"pc_allow_small", "pc_status_probe"},  # an answer would stay in the CronJobs
 }
 

@@ -911,7 +911,8 @@ variables:
     pc_keep_last:
       roles: [backup]
       type: int
-      description: Number of verified backups to keep. 0 keeps all backups, unless another retention rule is set.
+      description: >-
+        Number of verified backups to keep. 0 keeps all backups, unless another retention rule is set.
     pc_keep_daily:
       roles: [backup]
       type: raw
@@ -920,6 +921,14 @@ variables:
       roles: [backup]
       type: raw
       description: Number of weeks for which the newest backup of the week is kept.
+    pc_rotate_password:
+      roles: [backup]
+      type: bool
+      description: >-
+        Change the restic repository's password to the value of C(RESTIC_NEW_PASSWORD) in the backup Secret, instead of creating a
+        backup.
+      version_added: 0.7.0
+      if_unset: false
     pc_list_kept:
       roles: [backup]
       type: bool

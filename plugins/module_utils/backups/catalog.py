@@ -46,11 +46,16 @@ class RetentionPolicy:
     keep_last: int = 0
     keep_daily: int = 0
     keep_weekly: int = 0
+    only_scheduled: bool = False  # other backups neither count nor expire
 
     @property
     def is_enabled(self) -> bool:
         """Return whether the policy can remove any backup."""
         return bool(self.keep_last or self.keep_daily or self.keep_weekly)
+
+
+# For a scheduled backup without any retention rule. ``keep_last`` serves schedules that run more than daily.
+DEFAULT_SCHEDULED_RETENTION = RetentionPolicy(keep_last=7, keep_daily=7, keep_weekly=4, only_scheduled=True)
 
 
 def select_expired_backup_ids(backups: t.Sequence[RetentionCandidate], policy: RetentionPolicy) -> list[str]:

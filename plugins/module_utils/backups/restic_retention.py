@@ -28,8 +28,8 @@ MIN_ORPHAN_AGE_HOURS = 24
 FORGET_TIMEOUT_SECONDS = 60.0
 LOCK_NOT_DELETED_TEXT = "error while unlocking"
 APPEND_ONLY_ADVICE = (
-    "If the repository is append-only or has an object lock, unset pc_keep_last, pc_keep_daily and"
-    " pc_keep_weekly, or set them in a separate run whose credentials may delete."
+    "If the repository is append-only or has an object lock, set pc_keep_last to 0, and unset pc_keep_daily"
+    " and pc_keep_weekly. Apply those rules in a separate run whose credentials may delete."
 )
 
 

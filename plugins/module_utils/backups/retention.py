@@ -28,6 +28,8 @@ def select_expired_backups(
     for backup in signed:
         if (backup.manifest.storage_method, backup.manifest.location.repository) != destination:
             continue
+        if policy.only_scheduled and not backup.manifest.scheduled:
+            continue
         if not backup.manifest.difference:
             agreed.append(backup)
         elif lineage.is_same_lineage(latest, backup.manifest):

@@ -1057,8 +1057,9 @@ HINT_BY_CODE = {
         "``s3:https://host/bucket`` or ``pvc:CLAIM/folder``."
     ),
     "repository_password": (
-        "Put the password that the repository was created with into the backup Secret "
-        "(``pc_backup_secret``)."
+        "Put the repository's current password into the key RESTIC_PASSWORD of the backup Secret "
+        "(``pc_backup_secret``). To change the password, add the key RESTIC_NEW_PASSWORD, and run "
+        "``robustmq.placement_center.backup`` with ``pc_rotate_password`` set to true."
     ),
     "repository_locked": (
         "Wait until the other program has released the repository's lock, then run the playbook again. A "
@@ -1151,7 +1152,7 @@ HINT_BY_CODE = {
     ),
     "retention_failed": (
         "Fix the error that the message reports. The next backup tries again to remove the old backups. "
-        "If the repository is append-only, unset ``pc_keep_last``, ``pc_keep_daily`` and "
+        "If the repository is append-only, set ``pc_keep_last`` to 0, and unset ``pc_keep_daily`` and "
         "``pc_keep_weekly``."
     ),
     "backup_missing": (

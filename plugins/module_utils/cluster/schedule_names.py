@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The labels that identify the objects of a cluster's schedules. Pure."""
+"""The labels and names that identify the objects of a cluster's schedules. Pure."""
 
 from __future__ import annotations
 
@@ -9,6 +9,8 @@ from .names import KEY_PREFIX
 CLUSTER_LABEL = f"{KEY_PREFIX}schedule-of"  # the StatefulSet's name
 NAMESPACE_LABEL = f"{KEY_PREFIX}schedule-namespace"  # the StatefulSet's namespace
 CONTAINER = "ansible"  # runs the playbook in a scheduled Job
+VERSION_ANNOTATION = f"{KEY_PREFIX}collection-version"  # on a CronJob: the release that its Jobs run
+JOB_VARIABLE = "_PC_SCHEDULED"  # an environment variable that only the scheduled Jobs have
 
 
 def build_labels(namespace: str, name: str) -> dict[str, str]:

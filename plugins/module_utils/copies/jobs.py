@@ -99,6 +99,7 @@ class DataMoverTask(t.NamedTuple):
     fatal_exit_codes: tuple[int, ...] = FATAL_EXIT_CODES
     # A task of the other program on the same PVC. It runs first, in an init container of this task's pod.
     first_step: DataMoverTask | None = None
+    password_key: str = ""  # the key of the backup Secret that restic uses in place of RESTIC_PASSWORD
 
     @property
     def steps(self) -> tuple[DataMoverTask, ...]:
@@ -270,13 +271,17 @@ def _build_container(mover: DataMoverConfig, task: DataMoverTask) -> Object:
         if mover.ca_certificate:
             env["RESTIC_CACERT"] = f"{CA_MOUNT}/{CA_FILE}"
         extra_fields["envFrom"] = [{"secretRef": {"name": mover.secret_name}}]
+    variables: list[Object] = [{"name": name, "value": value} for name, value in sorted(env.items())]
+    if task.password_key:
+        source = {"secretKeyRef": {"name": mover.secret_name, "key": task.password_key}}
+        variables.append({"name": "RESTIC_PASSWORD", "valueFrom": source})
 
     return {
         "name": task.program,
         "image": mover.images[task.program],
         "imagePullPolicy": "IfNotPresent",
         "args": list(task.args),
-        "env": [{"name": name, "value": value} for name, value in sorted(env.items())],
+        "env": variables,
         "resources": dict(mover.resources),
         "securityContext": {**CONTAINER_SECURITY_CONTEXT, "readOnlyRootFilesystem": True},
         "volumeMounts": _build_volume_mounts(mover, task),

@@ -83,10 +83,15 @@ def build_data_mover_config(
             **mover.images,
         },
         repository=validate_repository(params["repository"] or ""),
-        secret_name=params["secret"] or f"{ctx.name}-backup",
+        secret_name=params["secret"] or get_default_secret_name(ctx.name),
         ca_certificate=_load_ca_certificates(params["ca"] or ""),
         service_account=_validate_service_account(params["service_account"] or ""),
     )
+
+
+def get_default_secret_name(cluster_name: str) -> str:
+    """Return the default name of the Secret with the repository's password and access keys."""
+    return f"{cluster_name}-backup"
 
 
 def _validate_service_account(name: str) -> str:

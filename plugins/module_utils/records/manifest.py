@@ -248,6 +248,7 @@ class Manifest(Volume):
     lineage: Lineage | None = None  # neither ``recover`` nor the releases up to 0.2.0 store one
     survivor: int | None = None  # if ``recover`` made the backup, the surviving member's ordinal
     repository_unused: bool = False  # the user named a repository that the method does not use
+    scheduled: bool = False  # a Job of the ``schedule`` playbook took the backup
     certificate: str = ""  # the fingerprint of the members' copy of the broker's certificate
     secrets: StoredSecrets | None = None
     connectors: tuple[str, ...] | None = None  # None if their names are unknown

@@ -36,6 +36,7 @@ CONFIRMATIONS = frozenset(
 SINGLE_RUN_VARIABLES = frozenset(
     {*CONFIRMATIONS, "pc_force"}
     | {"pc_accept_unsigned", "pc_destroy_claims", "pc_delete_kept", "pc_list_kept", "pc_broker_action"}
+    | {"pc_rotate_password"}
     | {"pc_backup_id", "pc_restore_again", "pc_restore_clone", "pc_restore_rollback", "pc_revision"}
     | {"pc_ordinal", "pc_node", "pc_lost", "pc_survivor", "pc_volumes", "pc_fence", "pc_paused", "pc_canary"}
 )

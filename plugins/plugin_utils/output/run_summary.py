@@ -57,6 +57,10 @@ AFTER_LOST_NAMESPACE_ADVICE = (
     " the deploy playbook."
 )
 SELECT_CLUSTER_ADVICE = "First check that this run selected the right cluster; see the last warning above."
+KEEP_OUTSIDE_TEXT = (
+    "A restore after the loss of the namespace needs the repository's address, if you use one, and the files"
+    " that these commands write. Keep them secret, and outside the Kubernetes cluster:"
+)
 NEEDS_NO_CHECK = ("destroy", "drill", "history", "monitoring", "pause", "status")
 ROLES_BEFORE_MEMBERS = ("storage", "config")
 READ_ONLY = ("history", "status")
@@ -129,7 +133,14 @@ def build_summary_rows(run: PlaybookRun) -> list[SummaryRow]:
     # A command is never truncated, because its last arguments select the cluster.
     rows += [SummaryRow("", sanitize_line(command, len(command))) for command in to_paste]
     rows.append(SummaryRow("", sanitize_line(commands.describe_omitted_settings(run.target, to_paste))))
+    rows += [] if run.check_mode else _describe_what_to_save(results[-1])
     return [row for row in rows if row.text]
+
+
+def _describe_what_to_save(result: Result) -> list[SummaryRow]:
+    to_paste = result.get("keep_outside") or ()
+    rows = [SummaryRow("", sanitize_line(command, len(command))) for command in to_paste]
+    return [SummaryRow("Save", KEEP_OUTSIDE_TEXT), *rows] if rows else []
 
 
 def format_row(row: SummaryRow) -> str:
@@ -355,6 +366,10 @@ def _suggest_next_step_after_success(
         rerun = commands.build_rerun_command(run.target, run.operation, confirmation)
         return "Review the plan above. To confirm and apply the plan, run:", [rerun]
 
+    if result.get("first_backup"):
+        advice = "To test the schedule, take the first backup now, and wait for its Job:"
+        return advice, [result["first_backup"]]
+
     advice = _choose_advice_after_success(run, result, warnings)
     if result.get("not_restored"):
         advice += f" {AFTER_LOST_NAMESPACE_ADVICE}"
@@ -397,7 +412,12 @@ def _suggest_step_after_backup(result: Result) -> str:
             " and pc_delete_kept=NAMES. To make the members use some of the listed volumes again, run the"
             " recover playbook with pc_volumes=NAMES. Separate the names with commas."
         )
-    if "plan" in result:  # a deletion
+    if result.get("password_changed"):
+        return (
+            "Give the new password to everything else that uses the repository, and to any tool that writes"
+            " the Secret."
+        )
+    if "plan" in result or "password_changed" in result:  # no backup was taken
         return "Review the warnings." if result.get("warnings") else "No action is needed."
     if result.get("level") == 0:
         return "Run the backup playbook with pc_backup_verify=true to create a usable backup."

@@ -36,6 +36,9 @@ _backup_list_kept: >-
   == pc_list_kept | default('') | robustmq.placement_center.given(false) else omit }}
 _backup_max_lag: "{{ pc_max_lag | default('') | robustmq.placement_center.given(omit) }}"
 _backup_ordinal: "{{ pc_ordinal | default('') | robustmq.placement_center.given(omit) }}"
+_backup_rotate_password: >-
+  {{ pc_rotate_password | default('') | robustmq.placement_center.given(true) if pc_rotate_password | default('') | robustmq.placement_center.given(true)
+  == pc_rotate_password | default('') | robustmq.placement_center.given(false) else omit }}
 _backup_shared_ca: >-
   {{ omit if not pc_backup_ca | default('') else pc_backup_ca if '-----BEGIN' in pc_backup_ca | string else _backup_shared_ca_file
   }}

@@ -69,6 +69,12 @@ argument_specs:
       backup_keep_weekly:
         description: Number of weeks for which the newest backup of the week is kept.
         type: raw
+      backup_rotate_password:
+        description: >-
+          Change the restic repository's password to the value of C(RESTIC_NEW_PASSWORD) in the backup Secret, instead of creating
+          a backup.
+        type: bool
+        version_added: 0.7.0
       backup_list_kept:
         description: List the cluster's backups and kept volumes, instead of creating a backup.
         type: bool

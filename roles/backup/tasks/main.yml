@@ -21,6 +21,7 @@
         keep_last: "{{ backup_keep_last | default(_backup_keep_last) }}"
         keep_daily: "{{ backup_keep_daily | default(omit) }}"
         keep_weekly: "{{ backup_keep_weekly | default(omit) }}"
+        rotate_password: "{{ backup_rotate_password | default(_backup_rotate_password) }}"
         list_kept: "{{ backup_list_kept | default(_backup_list_kept) }}"
         delete_kept: "{{ backup_delete_kept | default(omit) }}"
         signing_key_file: "{{ backup_signing_key_file | default(omit) }}"

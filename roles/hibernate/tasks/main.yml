@@ -29,6 +29,7 @@
         backup_name: "{{ hibernate_name }}"
         backup_profile: "{{ hibernate_profile }}"
         backup_list_kept: false
+        backup_rotate_password: false
         backup_delete_kept: []
       when: hibernate_planned.served | default(false)
 

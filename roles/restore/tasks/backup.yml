@@ -10,4 +10,5 @@
     backup_name: "{{ restore_name }}"
     backup_profile: "{{ restore_profile }}"
     backup_list_kept: false
+    backup_rotate_password: false
     backup_delete_kept: []

@@ -54,6 +54,8 @@ ORDERED_COMMANDS: list[tuple[str, str]] = [
     ("backup -e pc_backup_signing_key_file=placement-center.key", "bad_input"),  # there is no such file
     ("backup -e @cluster.yml", ""),
     ("backup -e pc_list_kept=true", ""),
+    # This cluster has no repository. test_repository_password.py changes a password.
+    ("backup -e @cluster.yml -e pc_rotate_password=true", "repository_missing"),
     (f"backup -e pc_delete_kept={EXAMPLE},pvc-1b4e -e pc_confirm=placement-center", ""),
     ("restore -e pc_backup_id=latest -e pc_restore_storage_class=fast", "claim_template_changed"),
     ("recover -e pc_volumes=VOLUMES -e pc_confirm=placement-center", "bad_input"),

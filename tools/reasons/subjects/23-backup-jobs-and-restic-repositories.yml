@@ -40,7 +40,8 @@ codes:
 
       *To confirm:* Run ``restic cat config`` with the same repository and credentials.
     hint: >-
-      Put the password that the repository was created with into the backup Secret (``pc_backup_secret``).
+      Put the repository's current password into the key RESTIC_PASSWORD of the backup Secret (``pc_backup_secret``). To change the password, add the key
+      RESTIC_NEW_PASSWORD, and run ``robustmq.placement_center.backup`` with ``pc_rotate_password`` set to true.
   repository_locked:
     meaning: |
       Another restic process has locked the repository, or a killed process has left its lock there.

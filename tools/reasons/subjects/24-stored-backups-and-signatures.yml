@@ -116,5 +116,5 @@ codes:
     meaning: |
       Warning. Expired backups could not be deleted. The new backup is not affected.
     hint: >-
-      Fix the error that the message reports. The next backup tries again to remove the old backups. If the repository is append-only, unset
-      ``pc_keep_last``, ``pc_keep_daily`` and ``pc_keep_weekly``.
+      Fix the error that the message reports. The next backup tries again to remove the old backups. If the repository is append-only, set
+      ``pc_keep_last`` to 0, and unset ``pc_keep_daily`` and ``pc_keep_weekly``.

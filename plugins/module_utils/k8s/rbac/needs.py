@@ -87,6 +87,8 @@ def for_protect(_params: Options) -> list[Need]:
 
 def for_backup(params: Options) -> list[Need]:
     """Return the needs of ``pc_backup``."""
+    if params["rotate_password"]:  # the operation adds the Secret, once it knows the name
+        return [table.OBSERVE, table.RUN_MOVERS, table.KEEP_COPIES, table.BACK_UP]
     if params["list_kept"] or params["delete_kept"]:
         kept = [table.OBSERVE, table.LIST_BACKUPS, table.LIST_VOLUMES, *_for_signing_key(params)]
         return [*kept, *_COPYING, *_possibly(table.TAKE_SNAPSHOTS)] if params["delete_kept"] else kept

@@ -45,6 +45,13 @@ def read_secrets(names: t.Iterable[str]) -> Need:
     return Need(OPERATOR, "read Secrets", (_in_namespace("", "secrets", "get", joined),) if joined else ())
 
 
+def change_secret(name: str) -> Need:
+    """Return the need to read and change one Secret, whose name the user has chosen."""
+    return Need(
+        OPERATOR, "change the repository's password", (_in_namespace("", "secrets", "get patch", name),)
+    )
+
+
 MEMBER_HEALTH_RULES = (
     _in_namespace("apps", "statefulsets", "get"),
     _in_namespace("", "pods", "list watch"),

@@ -13,6 +13,7 @@ from ...backups import catalog, coverage, file_lists, gaps, key_files, lineage, 
 from ...backups.gaps import format_member_list
 from ...backups.local_snapshots import warn_about_snapshots_on_nodes
 from ...backups.manifests import StoredBackup
+from ...backups.outside_copies import list_save_commands
 from ...backups.store import BackupStore
 from ...base.aliases import Object
 from ...base.errors import PcError, Refused
@@ -110,6 +111,7 @@ def create_backup(
         manifest,
         lineage=lineage.build_lineage(manifest, previous, has_previous_marker),
         repository_unused=backup_run.is_repository_unused,
+        scheduled=backup_run.options.is_scheduled,
         connectors=_list_connectors(mqtt),
     )
     manifest = file_lists.shorten_file_lists(manifest, profile.identity_files)
@@ -282,6 +284,13 @@ def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_
     start = time.monotonic()
     existing = backup_run.store.list_backups(backup_run.signing_keys)
     is_key_new = backup_run.signing_keys is None
+    mover = backup_run.runner.mover
+    keep_outside = list_save_commands(
+        backup_run.store,
+        repository=mover.repository if backup_run.method.NEEDS_SECRET else "",
+        repository_secret=mover.secret_name,
+        has_key_file=bool(backup_run.options.signing_key_file),
+    )
     if backup_run.signing_keys is None:
         backup_run.signing_keys = backup_run.store.create_signing_key()
         backup_run.warnings += catalog.warn_about_lost_signing_key(existing)
@@ -326,6 +335,7 @@ def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_
         "files": manifest.file_count,
         "seconds": {**backup_run.step_seconds, "whole": round(time.monotonic() - start, 1)},
         "removed": removed,
+        "keep_outside": keep_outside,
         "concerns": [concern.to_dict("code", "message") for concern in concerns],
     }
     if manifest.broker_failed and not backup_run.options.difference:

@@ -4,12 +4,14 @@
 
 from __future__ import annotations
 
+import os
 import typing as t
 
-from ...backups.catalog import RetentionPolicy
+from ...backups.catalog import DEFAULT_SCHEDULED_RETENTION, RetentionPolicy
 from ...backups.methods import DEFAULT_METHOD, METHODS, REPOSITORY_METHOD
 from ...base.aliases import Object, Options
 from ...base.errors import BadInput
+from ...cluster.schedule_names import JOB_VARIABLE
 from ...cluster.volumes.observe import StorageObserver
 from ...copies.jobs import validate_repository
 from ...copies.mover_options import MOVER_SPEC
@@ -29,9 +31,9 @@ BACKUP_SPEC: dict[str, t.Any] = {
     "verify": {"type": "bool", "default": True},
     "include_secrets": {"type": "bool", "no_log": False},
     "allow_small": {"type": "bool", "default": False},
-    "keep_last": {"type": "int", "default": 0},
-    "keep_daily": {"type": "int", "default": 0},
-    "keep_weekly": {"type": "int", "default": 0},
+    "keep_last": {"type": "int"},
+    "keep_daily": {"type": "int"},
+    "keep_weekly": {"type": "int"},
     **MOVER_SPEC,
 }
 
@@ -66,6 +68,7 @@ def parse_options(params: Options) -> BackupOptions:
             " from the copy.",
             reason="live_copy_refused",
         )
+    is_scheduled = JOB_VARIABLE in os.environ
     return BackupOptions(
         method=method_name,
         source=source,
@@ -73,10 +76,18 @@ def parse_options(params: Options) -> BackupOptions:
         allow_small=params["allow_small"],
         snapshot_class=params["snapshot_class"],
         should_verify=params["verify"],
-        retention=RetentionPolicy(params["keep_last"], params["keep_daily"], params["keep_weekly"]),
+        retention=_choose_retention(params, is_scheduled),
+        is_scheduled=is_scheduled,
         signing_key_file=params["signing_key_file"],
         includes_secrets=params.get("include_secrets"),
     )
+
+
+def _choose_retention(params: Options, is_scheduled: bool) -> RetentionPolicy:
+    last, daily, weekly = counts = [params[f"keep_{rule}"] for rule in ("last", "daily", "weekly")]
+    if is_scheduled and all(count is None for count in counts):
+        return DEFAULT_SCHEDULED_RETENTION
+    return RetentionPolicy(last or 0, daily or 0, weekly or 0)
 
 
 def choose_method_without_snapshots(ctx: ModuleContext, params: Options) -> Object:

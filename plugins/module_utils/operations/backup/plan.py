@@ -51,6 +51,7 @@ class BackupOptions:
     snapshot_class: str = ""  # empty to choose the VolumeSnapshotClass by the volume's driver
     should_verify: bool = True
     retention: RetentionPolicy = field(default_factory=RetentionPolicy)
+    is_scheduled: bool = False  # a Job of the ``schedule`` playbook takes the backup
     signing_key_file: str | None = None
     includes_secrets: bool | None = None  # None follows the broker playbook's last choice
     difference: str = ""  # why an ordinary backup has failed. If set, members that differ are copied too

@@ -36,6 +36,7 @@ from .options import (
     choose_method_without_snapshots,
     parse_options,
 )
+from .password_run import PasswordRotation
 from .steps import BackupRun
 
 # Creates or previews a backup whose preconditions have passed.
@@ -44,6 +45,8 @@ Step: t.TypeAlias = t.Callable[[BackupRun, Member | None], Object]
 
 def run_backup(ctx: ModuleContext) -> Object:
     """Return the result of ``pc_backup``."""
+    if ctx.params["rotate_password"]:
+        return run_operation(PasswordRotation(ctx))
     if ctx.params["list_kept"] or ctx.params["delete_kept"]:
         return list_or_delete_kept_storage(ctx)
     return run_operation(Backup(ctx))

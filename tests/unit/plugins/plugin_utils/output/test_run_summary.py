@@ -32,6 +32,12 @@ def test_run_summary_shows_each_warning_from_module_results_and_receipts_once():
     assert list_row_texts(rows, "Warning") == ["a", "b: c", "d", "e"]
 
 
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_run_summary_ends_with_the_commands_that_take_a_first_backup_and_save_its_keys(check_mode):
+    rows = summarize("schedule", {"first_backup": "start", "keep_outside": ["a", "b"]}, check_mode=check_mode)
+    assert list_row_texts(rows, "") == ([] if check_mode else ["start", "a", "b"])
+
+
 def build_screen_result(*codes, **fields):
     concerns = [{"code": code, "message": "Text."} for code in codes]
     return {"concerns": concerns, "screen": [{"text": f"{code}: Text."} for code in codes], **fields}
