@@ -33,7 +33,7 @@ def list_ungranted(some_needs, *accounts):
 
 @pytest.mark.parametrize("source", needs.NEEDS_BY_BACKUP_SOURCE)
 def test_backup_passes_the_check_with_the_role_of_an_old_job_or_with_the_old_files(source):
-    checked = needs.for_backup({**BACKUP, "source": source})
+    checked = needs.for_backup({**BACKUP, "rotate_password": False, "source": source})
     assert list_ungranted(checked, f"{source}-job") == []
     assert list_ungranted(checked, "observe.yml", "backup.yml") == []
 
