@@ -38,6 +38,7 @@ IO_FILES = {
     "agent.leaders",
     "agent.losers_shards",
     "agent.main",
+    "agent.processes",
     "agent.new_connections",
     "agent.peers",
     "agent.redelivery",

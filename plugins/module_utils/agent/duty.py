@@ -10,6 +10,7 @@ import errno
 import os
 import signal
 import socket
+import sys
 import threading
 import time
 import typing as t
@@ -19,6 +20,13 @@ from .grpc import CallFailed, Endpoint
 from .settings import Settings
 
 T = t.TypeVar("T")
+
+
+def write_log_line(text: str) -> None:
+    """Write a line to the container's log, in one piece."""
+    with contextlib.suppress(OSError):  # such as a full disk on the node
+        sys.stdout.write(f"{text}\n")
+        sys.stdout.flush()
 
 
 class Pod:
@@ -100,8 +108,7 @@ class Duty:
 
     def log(self, text: str) -> None:
         """Print a line to the container's log."""
-        with contextlib.suppress(OSError):  # such as a full disk on the node
-            print(f"{self.name.replace('-', ' ')}: {text}\n", end="", flush=True)
+        write_log_line(f"{self.name.replace('-', ' ')}: {text}")
 
     def set_problem(self, text: str) -> None:
         """Record why the duty does not work, or that it works again. A repeated problem is logged once."""

@@ -27,9 +27,11 @@ def install(sources: dict[str, str]) -> None:
     """Fill the folder that the command line names. A repeated run does not disturb a running agent."""
     folder = sys.argv[1]
     if sys.version_info[:2] < _OLDEST_PYTHON:
-        sys.exit(f"The agent needs Python 3.11 or newer, but this image has {sys.version.split()[0]}.")
+        raise SystemExit(
+            f"The agent needs Python 3.11 or newer, but this image has {sys.version.split()[0]}."
+        )
     if os.statvfs(folder).f_flag & os.ST_NOEXEC:
-        sys.exit("The agent cannot run from its emptyDir volume, which this node mounts with noexec.")
+        raise SystemExit("The agent cannot run from its emptyDir volume, which this node mounts with noexec.")
     scratch = f"{folder}/scratch"
     _remove_folder(scratch)
     _import_agent(sources, scratch)

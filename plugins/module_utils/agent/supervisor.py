@@ -11,8 +11,9 @@ import threading
 import time
 import typing as t
 
-from .duty import Duty, Pod, Refusal
+from .duty import Duty, Pod, Refusal, write_log_line
 from .grpc import CallFailed
+from .processes import start_process
 
 RETRY_SECONDS = 2.0  # after a step that has failed
 # Elections and restarts fail calls for a short time, which is no problem of a duty.
@@ -85,11 +86,9 @@ class Supervisor:
     def _run_server(self) -> int:
         command, statuses = self.pod.command, []
         try:
-            pid = os.posix_spawnp(
-                command[0], command, _read_original_environment(), setsigdef=signal.valid_signals()
-            )
+            pid = start_process(command)
         except OSError as error:
-            print(f"agent: cannot start the server: {error}", flush=True)
+            write_log_line(f"agent: cannot start the server: {error}")
             return CANNOT_START_EXIT_CODE
         self.pod.server_pid = pid
         server = start_thread(lambda: statuses.append(os.waitpid(pid, 0)[1]))
@@ -198,9 +197,3 @@ def describe_error(error: Exception) -> str:
     while trace and trace.tb_next:
         trace = trace.tb_next
     return f"{type(error).__name__} in {trace.tb_frame.f_code.co_qualname if trace else 'the agent'}"
-
-
-def _read_original_environment() -> dict[bytes, bytes]:
-    """Return the container's variables. ``os.environ`` also has the locale that Python has chosen."""
-    with open("/proc/self/environ", "rb") as file:
-        return dict(entry.partition(b"=")[::2] for entry in file.read().split(b"\0") if entry)

@@ -10,6 +10,7 @@ import signal
 import typing as t
 
 from ..duty import Duty, Refusal
+from ..processes import start_process
 from ..settings import PROFILE
 
 T = t.TypeVar("T")
@@ -26,7 +27,7 @@ def run_with_private_server(duty: Duty, attempt: t.Callable[[int], T]) -> T:
         PROFILE.build_env_var_name("meta_addrs"): '{1="127.0.0.1:1"}',
         PROFILE.build_env_var_name("grpc_port"): str(port),
     }
-    pid = os.posix_spawnp(command[0], command, os.environ | overrides)
+    pid = start_process(command, overrides)
 
     def raise_if_exited() -> None:
         # The process stays a zombie, so that its id is not reused.
