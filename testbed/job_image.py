@@ -62,7 +62,7 @@ def load_published_image() -> None:
 
 
 def load_own_image() -> str:
-    """Import an image that has the optional libraries and an unusable copy of the collection. Return its name."""
+    """Import an image with the optional libraries and an unusable collection, and return its name."""
     files = {
         f"{_SITE_PACKAGES}/{file}": file.read_binary()
         for name in ("jmespath", "paho-mqtt")
