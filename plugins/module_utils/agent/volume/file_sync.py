@@ -24,7 +24,7 @@ class FileSync:
         self._quiet_rounds = 0
 
     def is_unchanged(self) -> bool:
-        """Return True if ``sync_messages`` has nothing to do. On an idle server, this costs a third of it."""
+        """Return True if ``sync_messages`` has nothing to do. That is cheaper than calling it."""
         previous, self._signature = self._signature, ()
         try:
             log, folder = os.stat(self._newest_log), os.stat(self._folder)
