@@ -10,7 +10,7 @@ import os
 
 
 class WritesLost(OSError):
-    """The storage has rejected a write. The kernel may have dropped the data, although a later sync succeeds."""
+    """The storage has rejected a write. The data may be lost, although a later sync succeeds."""
 
 
 class FileSync:
