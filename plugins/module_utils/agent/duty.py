@@ -92,7 +92,7 @@ class Duty:
         """Run after the server has started, and before the startup probe passes."""
 
     def tick(self) -> float | None:
-        """Run in the duty's own thread while the server runs. Return the seconds until the next run, if any."""
+        """Run in the duty's thread while the server runs. Return the seconds until the next run, if any."""
         return None
 
     def check_ready(self) -> str:

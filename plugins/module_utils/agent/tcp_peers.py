@@ -47,9 +47,7 @@ def list_peers() -> dict[bytes, bool]:
                 length, kind, error = _HEADER.unpack_from(messages, position)
                 if kind != _SOCK_DIAG_BY_FAMILY:
                     if error:
-                        raise OSError(
-                            -error, f"the kernel lists no sockets (tcp_diag): {os.strerror(-error)}"
-                        )
+                        raise OSError(-error, f"the kernel lists no sockets: {os.strerror(-error)}")
                     return peers
                 retransmissions, port, host = _SOCKET.unpack_from(messages, position)
                 peers[port + host] = retransmissions <= MAX_RETRANSMISSIONS
