@@ -21,7 +21,10 @@ from .agent_process import AgentProcess
 from .fake_members import TRAILER, build_stream, set_status
 
 GROUP = "data_0"
-FAST = "patch('duties.log_hold', TURN_SECONDS=0.03, CHECK_SECONDS=0.03)\n"
+FAST = """
+patch('duties.log_hold', TURN_SECONDS=0.05, CHECK_SECONDS=0.03)
+patch('rules.log_hold', MAX_UNCHECKED_TURNS=10000)
+"""
 EMPTY_VALUE = bytes(5) + TRAILER
 
 
@@ -161,8 +164,8 @@ def test_first_build_of_a_server_without_a_snapshot_does_not_wait_and_a_restart_
 
 @pytest.mark.parametrize("fault", ["time.sleep(600)", "1 / 0"])
 def test_hold_ends_if_its_decisions_hang_or_fail(servers, member, fault):
-    code = f"patch('duties.log_hold', read_peers=lambda own: {fault})\n"
-    with member.run(f"{code}patch('rules.log_hold', MAX_UNCHECKED_TURNS=30)") as agent:
+    shorten = "patch('rules.log_hold', MAX_UNCHECKED_TURNS=5)"
+    with member.run(f"patch('duties.log_hold', read_peers=lambda own: {shorten} or {fault})") as agent:
         build = member.start_and_build(agent)
         set_status(servers, 1, index=900)
         assert_finishes(build)

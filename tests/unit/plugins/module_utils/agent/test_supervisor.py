@@ -28,7 +28,7 @@ FAULTS = {"raises": "raise KeyError('client-secret')", "hangs": "time.sleep(600)
 def define_faulty(step, fault, is_guard=False):
     return f"""{WITNESS}
 class Faulty(Duty):
-    timeout_seconds, is_guard = 0.2, {is_guard}
+    timeout_seconds, is_guard = {0.2 if fault == FAULTS["hangs"] else 300}, {is_guard}
     def {step}(self, *arguments):
         {fault}
 """
@@ -66,7 +66,7 @@ def test_ticks_do_not_hide_that_the_same_duty_hangs_in_admit_and_a_step_that_wai
         def tick(self):
             return 0.01
     class Waiting(Duty):
-        timeout_seconds = 1
+        timeout_seconds = 2
         def admit(self):
             while True:
                 self.wait("no leader", 0.01)
