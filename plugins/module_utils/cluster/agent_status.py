@@ -17,7 +17,6 @@ from ..server.broker_volume import SYNC_STALLED, VOLUME_DELETED, VOLUME_FULL
 from ..server.command import has_agent
 from .model import Reason
 
-CODE = "duty_failed"
 TIMEOUT_SECONDS = 4.0
 MAX_REPLY_BYTES = 1 << 14
 PROBLEM_CODES = (VOLUME_DELETED, VOLUME_FULL)  # the other findings are warnings
@@ -71,7 +70,7 @@ def parse_status_reply(pod_name: str, ordinal: int | None, body: bytes) -> list[
         duties = parse_json_object(body).get("duties")
     if not isinstance(duties, dict):
         text = f"The agent in pod {pod_name} does not report whether its duties work."
-        return [Reason(CODE, text, ordinal)]
+        return [Reason("duty_failed", text, ordinal)]
     return [_explain(pod_name, ordinal, duty, str(problem)) for duty, problem in duties.items() if problem]
 
 
@@ -89,4 +88,4 @@ def _explain(pod_name: str, ordinal: int | None, duty: str, problem: str) -> Rea
         f"The duty {format_safe_excerpt(duty)} of the agent in pod {pod_name} does not work:"
         f" {format_safe_excerpt(problem)}"
     )
-    return Reason(CODE, text, ordinal)
+    return Reason("duty_failed", text, ordinal)
