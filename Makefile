@@ -29,7 +29,7 @@ test-changed:  ## Run the cluster tests of what has changed SINCE=COMMIT; LIST=1
 test-all:  ## Run every check (takes hours); repeat to resume, with KEEP=1 after an edit; PARTS="NAME ..." selects parts
 	@$(PYTHON) -m tools.suites.test_all $(PARTS)
 
-lint:  ## Run ruff, mypy, ShellCheck, yamllint, ansible-lint, reuse and antsibull-changelog
+lint:  ## Run ruff, mypy, yamllint, ansible-lint, reuse and antsibull-changelog
 	@$(INSIDE) python -m tools.checks.lint
 
 unit:  ## Run the unit tests of the collection, the testbed and the tools; needs no root, Go or Rust

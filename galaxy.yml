@@ -30,7 +30,6 @@ build_ignore:
   - collections
   - deploy.yml
   - playbooks/collections
-  - pod_scripts
   - pyproject.toml
   - molecule
   - testbed

@@ -18,7 +18,6 @@ from testbed.progress import CommandError, log_progress
 # The Debian package of each program that is only unpacked into the cache. That needs no root, and starts no
 # system service.
 UNPACKED_PROGRAMS = {
-    "shellcheck": "shellcheck",
     "promtool": "prometheus",
     "prometheus-alertmanager": "prometheus-alertmanager",
 }

@@ -122,6 +122,7 @@ broker_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.giv
 broker_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
 broker_profile: "{{ pc_profile | default('') | robustmq.placement_center.given('auto') }}"
 broker_adopt: "{{ pc_adopt | default('') | robustmq.placement_center.given(false) }}"
+broker_agent_image: "{{ pc_agent_image | default('') | robustmq.placement_center.given(omit) }}"
 broker_step_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_center.given(omit) }}"
 broker_allow_unknown_version: "{{ pc_allow_unknown_version | default('') | robustmq.placement_center.given(false) }}"
 broker_action: "{{ pc_broker_action | default('') | robustmq.placement_center.given('deploy') }}"
@@ -365,6 +366,7 @@ restore_name: "{{ pc_name | default('') | robustmq.placement_center.given('place
 restore_profile: "{{ pc_profile | default('') | robustmq.placement_center.given('auto') }}"
 restore_on_failure: "{{ pc_on_failure | default('') | robustmq.placement_center.given(omit) }}"
 restore_admin_secret: "{{ pc_admin_secret | default('') | robustmq.placement_center.given }}"
+restore_agent_image: "{{ pc_agent_image | default('') | robustmq.placement_center.given(omit) }}"
 restore_confirm_name: "{{ pc_confirm | default('') | robustmq.placement_center.given }}"
 restore_stable_seconds: "{{ pc_stable_seconds | default('') | robustmq.placement_center.given(omit) }}"
 restore_step_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_center.given(900) }}"
@@ -466,6 +468,7 @@ statefulset_adopt: "{{ pc_adopt | default('') | robustmq.placement_center.given(
 statefulset_force: "{{ pc_force | default('') | robustmq.placement_center.given(false) }}"
 statefulset_protect: "{{ pc_protect | default('') | robustmq.placement_center.given(false) }}"
 statefulset_protect_users: "{{ pc_protect_users | default('') | robustmq.placement_center.structured([]) }}"
+statefulset_agent_image: "{{ pc_agent_image | default('') | robustmq.placement_center.given(omit) }}"
 statefulset_log_hold: >-
   {{ pc_log_hold | default('') | robustmq.placement_center.given(true) if pc_log_hold | default('') | robustmq.placement_center.given(true)
   == pc_log_hold | default('') | robustmq.placement_center.given(false) else omit }}

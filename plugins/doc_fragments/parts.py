@@ -154,6 +154,13 @@ options:
           - If unset, O(profile=v0_1) gets a handler that sends SIGINT from a shell, because that server
             ignores SIGTERM. With member Services, the handler sleeps for 2 seconds. Otherwise there is none.
         type: dict
+      agent_image:
+        description:
+          - A copy of the official Python image, from which the agent in each pod takes its interpreter. Only
+            for O(profile=v0_4). A change restarts the members one at a time.
+          - If unset, a cluster keeps its image, and a new cluster gets the official image from Docker Hub.
+        type: str
+        version_added: 0.7.0
       log_hold:
         description:
           - Keep the raft log while a member is absent, so that the member returns with all records. Only for

@@ -79,6 +79,12 @@ options:
       broker gets the members' size, or 100Gi if that is 20Gi.
     type: str
     version_added: "0.4.0"
+  agent_image:
+    description: >-
+      A copy of the official Python image, from which the agent takes its interpreter at the broker's next
+      start. If unset, the broker gets the members' image.
+    type: str
+    version_added: "0.7.0"
   message_retention:
     description: >-
       How long the broker keeps messages, from C(10m) to C(7d), with a unit. A shorter time deletes older
@@ -195,6 +201,7 @@ SPEC: dict[str, t.Any] = {
     },
     "resources": {"type": "dict"},
     "storage_size": {"type": "str"},
+    "agent_image": {"type": "str"},
     "message_retention": {"type": "str"},
     "config": {"type": "dict", "default": {}},
     "adopt": {"type": "bool", "default": False},

@@ -103,6 +103,12 @@ options:
         when that template was created.
     type: str
     default: ""
+  agent_image:
+    description: >-
+      A copy of the official Python image, from which the agent in the managed broker's pod takes its
+      interpreter. If unset, the broker gets the members' image.
+    type: str
+    version_added: "0.7.0"
   accept_unsigned:
     description:
       - Whether to accept a backup whose manifest cannot be verified because the signing key is lost. A backup
@@ -245,6 +251,7 @@ SPEC: dict[str, t.Any] = {
     "admin_secret": {"type": "str", "default": "", "no_log": False},  # the Secret's name, not its content
     "recovery": {"type": "bool", "default": False},
     "clone": {"type": "bool", "default": False},
+    "agent_image": {"type": "str"},
     "accept_unsigned": {"type": "bool", "default": False},
     **STABLE_SECONDS_SPEC,
     "receipt_dest": {"type": "path"},

@@ -2,8 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What 0.3.0 stored with a managed broker and the log hold loads, and so do manifest schemas 3 and 4."""
 
-import copy
-
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backups import manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.untrusted import read_record
@@ -22,9 +20,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.records.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.volumes import (
     list_file_differences,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.render import script_setup
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults, pod_scripts
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.compatibility.recordings import (
     NAME,
@@ -116,18 +111,3 @@ def test_broker_stored_by_release_0_3_0_is_due_for_a_restart_after_hibernate_but
 def test_operation_receipts_written_by_release_0_3_0_load_with_their_kind_and_state(step):
     receipt = load_newest_receipt(WITH_BROKER, step)
     assert (receipt.kind, receipt.state) == (step, "done")
-
-
-@pytest.mark.parametrize("step, has_hold", [("deploy", False), ("log_hold", True)])
-def test_members_of_release_0_3_0_get_only_the_volume_guard_if_pc_log_hold_is_unset(step, has_hold):
-    stored = load(WITH_BROKER, step, "StatefulSet")[-1]["spec"]["template"]["spec"]
-    rendered = copy.deepcopy(stored)
-    pod_scripts.set_scripts(rendered["containers"][0], {})
-    assert (rendered != stored) == has_hold
-    profile = PROFILES["v0_4"]
-    options = {"log_hold": None, "messages_on_broker": None, "image": stored["containers"][0]["image"]}
-    settings = defaults.build_new_cluster_settings(profile)
-    scripts, _warnings = script_setup.choose_scripts(profile, options, settings, stored, can_restart=False)
-    assert script_setup.choose_scripts(profile, options, settings, stored)[0] == ["volume-guard", *scripts]
-    script_setup.add_to_pod_spec(profile, rendered, scripts, stored)
-    assert rendered == stored

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What 0.4.0 to 0.6.0 added loads: pod scripts, the broker's listeners, Service and size, and trials."""
-
-import copy
+"""What 0.4.0 to 0.6.0 added loads: the broker's listeners, Service and size, and trials."""
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backups import catalog, manifests
@@ -10,7 +8,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.s
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
     history,
     image_facts,
-    managed_broker,
     names,
     views,
 )
@@ -19,9 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.records.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
     PHASE_DONE,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.render import probes, script_setup
 from ansible_collections.robustmq.placement_center.plugins.module_utils.render.broker import exposure
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults, pod_scripts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.compatibility.recordings import (
@@ -41,43 +36,6 @@ each_release = pytest.mark.parametrize("release", [RELEASE_0_4, RELEASE_0_5, REL
 
 def read_settings(release):
     return load_broker_settings(release, "broker", "broker_settings")
-
-
-@pytest.mark.parametrize(
-    "release, step, has_probes",
-    [(RELEASE_0_4, "deploy", False), (RELEASE_0_4, "raft_probes", True), (RELEASE_0_5, "deploy", False)],
-)
-def test_stored_members_get_only_the_volume_guard_if_no_script_variable_is_set(release, step, has_probes):
-    stored = load(release, step, "StatefulSet", NAME)[-1]["spec"]["template"]["spec"]
-    rendered, profile = copy.deepcopy(stored), PROFILES["v0_4"]
-    server = rendered["containers"][0]
-    assert probes.has_script_probes(server) is has_probes
-    pod_scripts.set_scripts(server, {})
-    for key in ("readinessProbe", "livenessProbe") if has_probes else ():
-        server[key]["exec"]["command"][2] = "the text of a later release"
-
-    options = {"log_hold": None, "messages_on_broker": None, "image": server["image"]}
-    settings = defaults.build_new_cluster_settings(profile)
-    scripts, warnings = script_setup.choose_scripts(profile, options, settings, stored, can_restart=False)
-    assert script_setup.choose_scripts(profile, options, settings, stored)[0] == ["volume-guard", *scripts]
-    assert (scripts, warnings) == ([pod_scripts.LOG_HOLD, pod_scripts.ENGINE_ROLE], [])
-    script_setup.add_to_pod_spec(profile, rendered, scripts, stored)
-    probes.keep_script_texts(server, stored["containers"][0])
-    assert rendered == stored
-
-
-@pytest.mark.parametrize(
-    "release, added_scripts",
-    [(RELEASE_0_4, set()), (RELEASE_0_5, {pod_scripts.LOST_WRITES, pod_scripts.MESSAGE_RETENTION})],
-)
-def test_scripts_are_found_in_a_stored_broker_statefulset(release, added_scripts):
-    broker = managed_broker.Broker(load(release, "broker", "StatefulSet", "broker")[-1], None)
-    assert broker.has_run and set(pod_scripts.get_scripts(broker.container)) == {
-        pod_scripts.VOLUME_GUARD,
-        *added_scripts,
-    }
-    assert pod_scripts.find_probe(broker.container, pod_scripts.LOAD_SUBSCRIPTIONS) == "startupProbe"
-    assert pod_scripts.find_probe(broker.container, pod_scripts.BROKER_ALIVE) == "livenessProbe"
 
 
 @each_release

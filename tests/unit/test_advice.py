@@ -180,7 +180,7 @@ def for_each_text(texts: t.Iterable[MessageText]) -> t.Any:
 
 
 # The log hold's script is Bash code, not a message.
-ALL_TEXTS = [text for text in list_message_texts() if not text.path.endswith("pod_script_texts.py")]
+ALL_TEXTS = list(list_message_texts())
 TEXTS_WITH_NAMES = [message for message in ALL_TEXTS if find_names(message.text)]
 TEXTS_WITH_SETTINGS = [
     message

@@ -27,7 +27,6 @@ LINTERS: list[tuple[str, list[str], str]] = [
         str(ensure_collections_folder()),
     ),
     ("mypy, tools and testbed", ["mypy", "tools", "testbed", "tests/bench", "tests/scripts"], str(ROOT)),
-    ("shellcheck", [sys.executable, "-m", "tools.pod_scripts"], str(ROOT)),
     ("yamllint", ["yamllint", "--strict", "."], str(ROOT)),
     (
         "ansible-lint",

@@ -15,7 +15,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from tools import pod_scripts
 from tools.environment import COLLECTION, ROOT
 from tools.manual import admission_policy, roles
 from tools.options.files import render_option_files
@@ -186,7 +185,6 @@ def render_generated_files() -> dict[Path, str]:
         PAGES / "variables.rst": render_variables_page(),
         PAGES / "options.rst": render_options_page(),
         **render_reason_files(),
-        pod_scripts.MODULE: pod_scripts.render_module(),
         **roles.render_files(),
         admission_policy.FILE: admission_policy.render_file(),
         VERSION_MODULE: render_version_module(),

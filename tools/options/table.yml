@@ -483,6 +483,17 @@ variables:
       description: >-
         The users and groups that may delete the protected objects, instead of the current account. Include the accounts that run
         restore, expand, replace_member and destroy.
+    pc_agent_image:
+      roles: [broker, restore, statefulset]
+      type: str
+      description: >-
+        A copy of the official Python image, from which the agent in each pod takes its interpreter. Only for RobustMQ 0.4. By default,
+        a cluster keeps its image, and a new cluster gets the official image from Docker Hub. A change restarts the members one at a
+        time, and reaches the broker at its next start.
+      differences:
+        - roles: [broker, restore]
+          description: A copy of the official Python image for the agent in the broker's pod. By default, the broker gets the members'.
+      version_added: 0.7.0
     pc_log_hold:
       roles: [statefulset]
       type: bool

@@ -16,9 +16,10 @@ from ..copies.trial.run import ImageTrial
 from ..engine import message_placement
 from ..engine.context import ModuleContext
 from ..engine.new_pods import capacity_check
-from ..engine.new_pods.image_check import list_running_images
+from ..engine.new_pods.image_digests import list_running_images
 from ..engine.new_pods.placeholders import check_requests_fit_on_a_node
 from ..engine.volumes.broker_pvc_act import describe_missing_guard, read_view
+from ..k8s.objects import replace_pod_template
 from ..render import active_config, preserved_settings
 from ..render.broker import exposure
 from ..render.broker.config import list_undeclared_settings
@@ -35,7 +36,7 @@ from .messages.retention import plan_retention
 from .operation import BrokerOperation
 from .runtime import last_working, lifecycle, resize
 from .runtime.image_change import approve_image, list_broker_protections
-from .runtime.pod import require_broker
+from .runtime.pod import build_template, require_broker
 from .runtime.precautions import Precautions, plan_precautions
 from .storage.growth import plan_growth
 from .storage.growth_rules import get_known_size
@@ -111,9 +112,9 @@ class Deployment(BrokerOperation):
         is_repair = self._is_restore or (current is not None and not current.is_ready)
         self._reclaim_lines = plan_reclaim_policy(ctx, members, self._volume, desired, is_repair)
         must_restart = (
-            bool(self._volume.describe() or self._restart_cause)
+            bool(self._volume.describe() or self._restart_cause or lifecycle.describe_new_agent(current))
             or self._growth.needs_restart
-            or self._retention.needs_script
+            or self._retention.needs_duty
         )
         self._pod = resize.plan_pod(ctx, current, desired, self._may_resize and not must_restart)
         self._needs_start = must_restart or self._pod.needs_start
@@ -125,6 +126,9 @@ class Deployment(BrokerOperation):
             else _check_settings(ctx, members, current, self._changes, self._needs_start)
         )
         objects = [change.desired for change in self._changes]
+        if self._needs_start:  # the start adds the agent, and gives its init container the new resources
+            template = build_template(ctx, members, desired)
+            desired = Broker(replace_pod_template(desired.statefulset, template), None)
         self._fit = lifecycle.check_new_pod(ctx, current if self._needs_start else None, desired, objects)
 
     def _describe_steps(self) -> list[str]:
@@ -148,6 +152,7 @@ class Deployment(BrokerOperation):
                 for each in self._differing
             ),
             *self._reclaim_lines,
+            *lifecycle.describe_new_agent(self._current),
             *self._pod.lines,
             *(_describe_pod_change(self._current, self._needs_start) if self._current else ()),
         ]
@@ -169,7 +174,7 @@ class Deployment(BrokerOperation):
             return
         prepared = lifecycle.prepare_start(ctx, members, desired, self._volume) if self._needs_start else None
         self._fit.carry_out(ctx)
-        self._precautions.carry_out(ctx, members, has_bash=bool(prepared and prepared.scripts))
+        self._precautions.carry_out(ctx, members)
 
         self.changed = True
         self._roles.carry_out(ctx, members)
@@ -311,7 +316,7 @@ def _check_settings(
             ctx, capacity_check.check_new_pods(ctx, sizing.BROKER, desired.statefulset, 1)
         )
     files = ServerFiles.from_tls_secret(config, find_tls_secret(ctx, desired, changes))
-    precautions = plan_precautions(ctx, current, desired, files, needs_start)
+    precautions = plan_precautions(ctx, members, current, desired, files, needs_start)
     if ctx.params["action"] == "deploy":
         _warn_about_undeclared_settings(ctx, members, config, ctx.params["config"])
     return precautions

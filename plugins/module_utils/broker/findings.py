@@ -15,11 +15,13 @@ from ..cluster.model import Reason
 from ..engine import message_placement
 from ..engine.context import ModuleContext
 from ..render.broker.config import list_missing_defaults
-from ..render.probes import has_script_probes
-from ..server import access_rules, engine_role, pod_scripts
+from ..render.probes import has_raft_probes
+from ..server import access_rules, engine_role
+from ..server.broker_volume import START_KEY, is_volume_reported_as
+from ..server.command import list_duties
+from ..server.duties import ENGINE_ROLE, LOST_WRITES, TOPIC_REPAIR
 from ..server.mqtt_calls import MqttClient
 from ..server.mqtt_records import PUBLISHED_LOGIN
-from ..server.pod_scripts import ENGINE_ROLE, LOAD_SUBSCRIPTIONS, LOST_WRITES, START_KEY, TOPIC_REPAIR
 from ..server.profiles import Profile
 from ..server.protocol import MalformedReply
 from ..server.shards import Shard, format_topics, has_message_storage
@@ -101,49 +103,48 @@ def check_offsets(members: Members, broker: Broker, shards: t.Sequence[Shard] | 
 
 
 def check_power_loss_protection(members: Members, broker: Broker) -> list[Reason]:
-    """Return a warning if a restart would add the script against lost writes. It needs the probes' Bash."""
-    names, image = pod_scripts.list_names(broker.container), broker.container["image"]
-    if LOST_WRITES in names or LOAD_SUBSCRIPTIONS not in names:
+    """Return a warning if a restart would add the duty against lost writes."""
+    if LOST_WRITES in list_duties(broker.container):
         return []
     text = (
         "If the broker's node loses power, about 30 seconds of acknowledged messages are lost, and"
         " subscribers then skip as many new messages. One restart of the broker adds the protection against"
         " that."
     )
-    is_offered = members.image_facts.can_offer(image, LOST_WRITES)
+    is_offered = members.image_facts.can_offer(broker.container["image"], LOST_WRITES)
     return [Reason("restarts_unprotected", text, hint=RESTART_HINT)] if is_offered else []
 
 
 def check_volume_state(mqtt: MqttClient, broker: Broker) -> Reason | None:
-    """Return what the script in the broker's pod reports: a deleted data folder, or syncs that stall."""
-    if not broker.is_ready or LOST_WRITES not in pod_scripts.get_scripts(broker.container):
+    """Return what the agent in the broker's pod reports: a deleted data folder, or syncs that stall."""
+    if not broker.is_ready or LOST_WRITES not in list_duties(broker.container):
         return None
     values, pod = mqtt.list_values(START_KEY), broker_names.get_pod_name(broker.name)
-    if pod_scripts.is_volume_reported_as("deleted", values):
+    if is_volume_reported_as("deleted", values):
         text = (
             f"The data folder of pod {pod} has been deleted, so all messages are lost when the broker stops."
         )
         return Reason("claim_lost", text, hint="Restore a backup with ``robustmq.placement_center.restore``.")
     text = f"The volume of pod {pod} has not been synced for five seconds or more: the syncs fail or hang."
-    return Reason("sync_stalled", text) if pod_scripts.is_volume_reported_as("stalled", values) else None
+    return Reason("sync_stalled", text) if is_volume_reported_as("stalled", values) else None
 
 
 def check_topics_have_shards(
     members: Members, broker: Broker | None, shards: t.Sequence[Shard]
 ) -> list[Reason]:
     """Return a warning that names the topics without a shard. ``broker`` is None for a user's own broker."""
-    scripts = pod_scripts.get_scripts(broker.container) if broker else {}
+    is_repaired = broker is not None and TOPIC_REPAIR in list_duties(broker.container)
     can_get_repair = broker is not None and members.image_facts.can_offer(
         broker.container["image"], TOPIC_REPAIR
     )
     return placement_findings.check_unusable_topics(
-        list_unusable_topics(members.mqtt, shards), TOPIC_REPAIR in scripts, can_get_repair and bool(scripts)
+        list_unusable_topics(members.mqtt, shards), is_repaired, can_get_repair
     )
 
 
 def check_new_defaults(member_container: Object, broker: Broker, config: str) -> list[Reason]:
     """Return a warning if the switch of an older cluster has skipped the broker, which had its probes."""
-    is_switched = has_script_probes(member_container) and broker.has_startup_probe
+    is_switched = has_raft_probes(member_container) and broker.has_startup_probe
     if not is_switched or not config or not (paths := list_missing_defaults(config)):
         return []
     text = (
@@ -160,7 +161,7 @@ def check_new_defaults(member_container: Object, broker: Broker, config: str) ->
 def check_placement(members: Members, config: str, shards: t.Sequence[Shard]) -> list[Reason]:
     """Return the warnings about topics that members store or can get. ``config`` is the broker's file."""
     profile, pods = members.spec.profile, members.pod_by_id
-    if not message_placement.has_script(profile, members.statefulset):
+    if not message_placement.has_duty(profile, members.statefulset):
         can_opt_in = members.image_facts.can_offer(members.container["image"], ENGINE_ROLE)
         return placement_findings.check_topics(
             shards, pods, placement_findings.OPT_IN_HINT if can_opt_in else ""

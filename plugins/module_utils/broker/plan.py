@@ -22,8 +22,8 @@ from ..render.broker.render import BrokerObjects
 from ..render.changes import ObjectChange
 from ..render.writes import patch_object
 from ..server import toml, versions
+from ..server.command import split_command
 from ..server.mqtt_records import Login
-from ..server.pod_scripts import get_scripts, set_scripts
 from .members import Members
 
 
@@ -196,6 +196,5 @@ def dry_run_object(kube: Kube, desired: Object, cluster_name: str, adopt: bool) 
         # This field is immutable. The playbooks build the PVC from the volume, so any size and class binds.
         desired["spec"]["volumeClaimTemplates"] = current["spec"].get("volumeClaimTemplates")
         old, new = (Broker(each, None).container for each in (current, desired))
-        if old["image"] == new["image"]:  # the scripts change only with a restart that happens anyway
-            set_scripts(new, get_scripts(old))
+        new["command"] = [*split_command(old)[0], *new["command"]]  # only a start changes the agent
     return ObjectChange(desired, current, kube.apply(desired, dry_run=True, force=True))

@@ -119,7 +119,7 @@ class Removal(BrokerOperation):
         """Delete the managed broker, and then unregister the brokers."""
         delete_objects(self.ctx, self._objects, self.ctx.waiter)
         topics.unregister_with_topics(self.members, {each.id for each in self._leaving})
-        # Last, because the members' script acts while a broker is registered.
+        # Last, because the members' agents act while a broker is registered.
         self._undo.carry_out(self.ctx, self.members)
 
     def describe(self, lines: list[str]) -> Object:

@@ -11,7 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from ..server import log_hold
-from ..server.pod_scripts import LOG_HOLD
+from ..server.duties import LOG_HOLD
 from ..server.profiles import Profile
 from .content import WriteRate, select_tightest_log
 from .image_facts import ImageFacts

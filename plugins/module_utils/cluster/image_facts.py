@@ -14,11 +14,20 @@ from ..base.errors import Refused
 from ..base.untrusted import try_parse_record
 from ..records.annotations import TrialRecord
 from ..records.names import TRIAL_ANNOTATION_PREFIX
-from ..server import versions
-from ..server.pod_scripts import ENGINE_ROLE, LOAD_SUBSCRIPTIONS, LOG_HOLD, LOST_WRITES, TOPIC_REPAIR
+from ..server import duties, versions
+from ..server.command import DUTY_BY_PROBE_SCRIPT
 from ..server.profiles import Profile
 
 UPGRADE, ROLLBACK = "upgrade", "rollback"  # the checks of a trial with two images
+# The server's records carry no version, so these duties run only on releases whose formats are known.
+_DUTIES_THAT_WRITE_RECORDS = (
+    duties.ENGINE_ROLE,
+    duties.LOST_WRITES,
+    duties.INTERNAL_TOPICS,
+    duties.SUBSCRIPTIONS,
+    duties.CRASHED_SESSIONS,
+    duties.TOPIC_REPAIR,
+)
 
 
 def _parse_record(key: str, text: str) -> TrialRecord | None:
@@ -66,17 +75,17 @@ class ImageFacts(t.NamedTuple):
         patch |= {each.key: each.text for each in self.records}
         return {key: text for key, text in patch.items() if annotations.get(key) != text}
 
-    def explain_unusable_script(self, image: str, script: str) -> str:
-        """Return a sentence that says why an image must not run a script; empty if it may, given Bash."""
+    def explain_unusable_duty(self, image: str, duty: str) -> str:
+        """Return a sentence that says why an image must not have a duty of the agent; empty if it may."""
+        if duty == duties.VOLUME_GUARD:  # it needs nothing from the server
+            return ""
         if record := self.find_record(image):
-            return record.explain(script)
+            checks = [duty, *(script for script, each in DUTY_BY_PROBE_SCRIPT.items() if each == duty)]
+            return next(filter(None, map(record.explain, checks)), "")
         releases = {
-            LOG_HOLD: self.profile.log_hold_versions,
-            ENGINE_ROLE: self.profile.engine_role_versions,
-            LOAD_SUBSCRIPTIONS: self.profile.engine_role_versions,
-            LOST_WRITES: self.profile.engine_role_versions,
-            TOPIC_REPAIR: self.profile.engine_role_versions,
-        }.get(script)
+            duties.LOG_HOLD: self.profile.log_hold_versions,
+            **dict.fromkeys(_DUTIES_THAT_WRITE_RECORDS, self.profile.engine_role_versions),
+        }.get(duty)
         if releases is None or versions.parse_image_version(image) in releases:
             return ""
         return f"the tag of image {image} names no RobustMQ release that this feature was tested with."
@@ -86,9 +95,9 @@ class ImageFacts(t.NamedTuple):
         missing = (old for old in self.list_trials(image, old_images) if not self.find_record(image, old))
         return self._replace(records=(*self.records, *(TrialRecord(old, image) for old in missing)))
 
-    def can_offer(self, image: str, script: str) -> bool:
-        """Return whether the script works with the image, or a trial can still show that."""
-        return not self.assume_passed(image).explain_unusable_script(image, script)
+    def can_offer(self, image: str, duty: str) -> bool:
+        """Return whether the duty works with the image, or a trial can still show that."""
+        return not self.assume_passed(image).explain_unusable_duty(image, duty)
 
     def list_trials(self, image: str, old_images: t.Iterable[str]) -> list[str]:
         """Return the ``old_image`` of each record that a change to this image needs."""

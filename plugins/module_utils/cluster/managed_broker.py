@@ -6,17 +6,13 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from ..agent.rules.volume_guard import EMPTY_VOLUME_EXIT_CODE
 from ..base.aliases import Object
 from ..k8s.client import Kube
 from ..k8s.objects import get_container_status
 from ..records.names import list_possible_broker_names
-from ..server.pod_scripts import (
-    EMPTY_VOLUME_EXIT_CODE,
-    LOAD_SUBSCRIPTIONS,
-    VOLUME_GUARD,
-    find_probe,
-    get_scripts,
-)
+from ..server.command import list_duties
+from ..server.duties import SUBSCRIPTIONS, VOLUME_GUARD
 from ..server.profiles import find_server_container
 from . import broker_names, broker_service, views
 from .broker_names import BROKER_LABEL, CONTAINER, BrokerSettings, is_managed
@@ -78,7 +74,7 @@ class Broker:
     @property
     def has_subscriptions(self) -> bool:
         """Whether the stored subscriptions were sent to the server since its start."""
-        if self.pod and find_probe(find_server_container(self.pod["spec"], CONTAINER), LOAD_SUBSCRIPTIONS):
+        if self.pod and SUBSCRIPTIONS in list_duties(find_server_container(self.pod["spec"], CONTAINER)):
             return bool(get_container_status(self.pod, CONTAINER).get("started"))
         return self.annotations.get(broker_names.SUBSCRIBED_ANNOTATION) == self.process_id
 
@@ -117,7 +113,7 @@ class Broker:
             return ""
         if pvc is None:
             return f"PVC {name} is missing"
-        has_passed_guard = self.is_ready and VOLUME_GUARD in get_scripts(self.container)
+        has_passed_guard = self.is_ready and VOLUME_GUARD in list_duties(self.container)
         if BROKER_LABEL in (pvc["metadata"].get("labels") or {}) or has_passed_guard:
             return ""
         return f"PVC {name} was deleted and created again"

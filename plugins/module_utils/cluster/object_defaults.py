@@ -35,6 +35,8 @@ OBJECT_DEFAULTS_SPEC: dict[str, t.Any] = {
     "priority_class": {"type": "str", "default": ""},
 }
 
+# The cluster autoscaler evicts no pod with an emptyDir, unless this annotation names the volume.
+SAFE_VOLUMES_ANNOTATION = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes"
 # Fields of the members' pod spec that helper pods inherit. The other fields concern a member's own data.
 INHERITED_POD_FIELDS = (
     *("imagePullSecrets", "tolerations", "nodeSelector", "priorityClassName"),
@@ -45,6 +47,7 @@ MERGED_LIST_FIELDS = ("imagePullSecrets", "tolerations")  # configured items are
 # scrape it, inject secrets into it, or freeze its file system.
 NON_INHERITED_KEY_PREFIXES = (
     KEY_PREFIX,
+    SAFE_VOLUMES_ANNOTATION,
     *("kubectl.kubernetes.io/", "apps.kubernetes.io/", "statefulset.kubernetes.io/"),
     "container.apparmor.security.beta.kubernetes.io/",
     *("prometheus.io/", "vault.hashicorp.com/"),

@@ -20,7 +20,8 @@ from ..k8s.api_server_peers import is_control_plane_node
 from ..k8s.event_messages import get_event_timestamp
 from ..k8s.objects import get_container_status, get_owner_uids, get_true_condition_types
 from ..k8s.selectors import matches_selector
-from ..server.pod_scripts import LOG_HOLD, MEMBER_READY, find_probe, get_scripts
+from ..server.command import list_duties
+from ..server.duties import LOG_HOLD, MEMBER_PROBES
 from ..server.profiles import Profile, find_server_container
 from . import volume_guard
 from .model import DisruptionBudget, Event, Node, Pod, Pvc, PvcMount, Reason, StatefulSetView, VolumeUsage
@@ -124,7 +125,7 @@ def parse_statefulset(statefulset: Object, profile: Profile) -> StatefulSetView:
         current_revision=status.get("currentRevision", ""),
         update_revision=status.get("updateRevision", ""),
         image=server["image"],
-        has_log_hold=LOG_HOLD in get_scripts(server),
+        has_log_hold=LOG_HOLD in list_duties(server),
         strategy=spec.get("updateStrategy", {}).get("type", "RollingUpdate"),
         template_hash=hash_pod_template(spec["template"]),
         annotations=read_statefulset_annotations(statefulset),
@@ -221,7 +222,7 @@ def parse_pod(pod: Object, container_name: str) -> Pod:
         seconds_to_ready=_compute_seconds_to_ready(container, container_status, conditions.get("Ready", {})),
         ready_since=parse_timestamp(conditions["Ready"].get("lastTransitionTime", "")) if ready else None,
         stop_delay_seconds=_parse_stop_delay_seconds(container),
-        has_log_hold=LOG_HOLD in get_scripts(container),
+        has_log_hold=LOG_HOLD in list_duties(container),
         has_volume_guard=is_guarded,
         may_start_empty=volume_guard.has_permit(pod),
     )
@@ -240,7 +241,8 @@ def _compute_seconds_to_ready(container: Object, status: Object, ready_condition
 
     Return None if the pod is not Ready, or if its probes run less often than once a second.
     """
-    kinds = {"startupProbe", "readinessProbe"} - {find_probe(container, MEMBER_READY)}  # that script waits
+    # That duty delays its answer until the member is ready.
+    kinds = ["startupProbe"] + ["readinessProbe"] * (MEMBER_PROBES not in list_duties(container))
     probes = [container[kind] for kind in kinds if container.get(kind)]
     if not probes or ready_condition.get("status") != "True":
         return None

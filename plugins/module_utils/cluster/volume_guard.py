@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The members' volume guard, which keeps a server from starting on an empty volume. Pure.
 
-The permit for an empty start is an annotation on one pod, which ``volume-guard.sh`` reads as a file.
+The permit for an empty start is an annotation on one pod, which the agent reads as a file.
 Kubernetes deletes a PVC only when its pod is gone, and the next pod has no permit. So a permit that a killed
 run has left never applies to a recreated PVC.
 """
@@ -11,34 +11,26 @@ from __future__ import annotations
 
 import typing as t
 
+from ..agent.rules.volume_guard import EMPTY_VOLUME_EXIT_CODE, MEMBER_PERMIT_FILE
 from ..base.aliases import Object
 from ..k8s.objects import get_annotations
-from ..server import pod_scripts
-from ..server.profiles import Profile
+from ..server.command import list_duties
+from ..server.duties import VOLUME_GUARD
 from .names import KEY_PREFIX
 
 PERMIT_ANNOTATION = f"{KEY_PREFIX}allow-empty-volume"
-_VOLUME, _FILE = "volume-guard", "permit"
+_VOLUME = "volume-guard"
 BLOCKED_CODE = "volume_empty"
 BLOCKED_MESSAGE = "its volume is empty, and no playbook has asked for a new member"
-
-
-def is_supported(profile: Profile) -> bool:
-    """Return whether the members of this profile run pod scripts."""
-    return bool(profile.log_hold_versions)
-
-
-def build_words(profile: Profile) -> list[str]:
-    """Return the words that run the guard. The pod also needs ``add_permit_volume``."""
-    return pod_scripts.build_words(pod_scripts.VOLUME_GUARD, profile.data_dir, f"/{_VOLUME}/{_FILE}")
 
 
 def add_permit_volume(spec: Object, container: Object) -> None:
     """Mount the annotation as a file, which the kubelet updates as soon as the pod changes."""
     field = {"apiVersion": "v1", "fieldPath": f"metadata.annotations['{PERMIT_ANNOTATION}']"}
-    volume = {"name": _VOLUME, "downwardAPI": {"items": [{"path": _FILE, "fieldRef": field}]}}
+    folder, _slash, file = MEMBER_PERMIT_FILE.rpartition("/")
+    volume = {"name": _VOLUME, "downwardAPI": {"items": [{"path": file, "fieldRef": field}]}}
     spec["volumes"] = [*spec.get("volumes", ()), volume]
-    mount = {"name": _VOLUME, "mountPath": f"/{_VOLUME}", "readOnly": True}
+    mount = {"name": _VOLUME, "mountPath": folder, "readOnly": True}
     container["volumeMounts"] = [*container.get("volumeMounts", ()), mount]
 
 
@@ -49,7 +41,7 @@ def has_permit_volume(container: t.Mapping[str, t.Any]) -> bool:
 
 def is_guarded(container: t.Mapping[str, t.Any]) -> bool:
     """Return whether a container runs the members' guard."""
-    return has_permit_volume(container) and pod_scripts.VOLUME_GUARD in pod_scripts.get_scripts(container)
+    return has_permit_volume(container) and VOLUME_GUARD in list_duties(container)
 
 
 def has_permit(pod: Object) -> bool:
@@ -63,4 +55,4 @@ def is_blocked(pod: Object, container_status: Object) -> bool:
     # After a refusal, a running container is the guard's next wait, unless a permit has come in between.
     is_retrying = "waiting" in state or ("running" in state and PERMIT_ANNOTATION not in get_annotations(pod))
     ended = (container_status.get("lastState", {}) if is_retrying else state).get("terminated", {})
-    return ended.get("exitCode") == pod_scripts.EMPTY_VOLUME_EXIT_CODE and not has_permit(pod)
+    return ended.get("exitCode") == EMPTY_VOLUME_EXIT_CODE and not has_permit(pod)

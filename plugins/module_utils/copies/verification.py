@@ -31,9 +31,10 @@ from ..k8s.pod_references import find_configmap_and_secret_references
 from ..records.volumes import HashedFile
 from ..render.pod_specs import disable_mesh_injection
 from ..server.calls import read_member_records
+from ..server.command import remove_duties
 from ..server.content import RecordLists
+from ..server.duties import LOG_HOLD, MEMBER_DUTIES
 from ..server.metrics import RaftGroupView
-from ..server.pod_scripts import ENGINE_ROLE, VOLUME_GUARD, remove_script
 from . import isolation, jobs, mover_output
 from .job_runner import JobResult, JobRunner
 
@@ -182,8 +183,8 @@ def build_verification_pod(
     }
 
     for container in spec["containers"]:
-        remove_script(container, ENGINE_ROLE)  # it would keep looking for a leader
-        remove_script(container, VOLUME_GUARD)  # the checks of the copy report what is missing
+        # Other duties would wait for a permit or a leader. The checks of the copy report what is missing.
+        remove_duties(container, set(MEMBER_DUTIES) - {LOG_HOLD})
         for key in PROBE_AND_LIFECYCLE_KEYS:
             container.pop(key, None)
     for key in (spread.SPREAD_CONSTRAINTS_KEY, "hostNetwork", "hostAliases", "subdomain"):

@@ -12,21 +12,22 @@ from ..render.preserved_settings import parse_config
 from ..render.settings import ClusterSpec
 from ..server import defaults, engine_role
 from ..server.calls import KeyValueClient
-from ..server.pod_scripts import ENGINE_ROLE, get_scripts
+from ..server.command import list_duties
+from ..server.duties import ENGINE_ROLE
 from ..server.profiles import Profile
 from .context import ModuleContext
 
 
-def has_script(profile: Profile, members: Object) -> bool:
-    """Return whether the members' StatefulSet runs the script that keeps new topics off them."""
-    return ENGINE_ROLE in get_scripts(profile.find_template_container(members))
+def has_duty(profile: Profile, members: Object) -> bool:
+    """Return whether the members' StatefulSet has the duty that keeps new topics off them."""
+    return ENGINE_ROLE in list_duties(profile.find_template_container(members))
 
 
 def is_wanted(profile: Profile, members: Object, broker_config: str) -> bool:
     """Return whether new topics belong on the broker alone. One node cannot store several replicas."""
     config = parse_config(profile, {profile.config_file: broker_config})
     replicas = defaults.read_settings_from_config(profile, config).get(defaults.TOPIC_REPLICAS_KEY, 1)
-    return has_script(profile, members) and replicas == 1
+    return has_duty(profile, members) and replicas == 1
 
 
 def read_broker_config(ctx: ModuleContext, name: str) -> str:
@@ -35,9 +36,9 @@ def read_broker_config(ctx: ModuleContext, name: str) -> str:
 
 
 def prepare_switch(ctx: ModuleContext, cluster: ClusterSpec, change: ObjectChange) -> None:
-    """If this change gives the members the script, let each of them act as soon as it has restarted."""
+    """If this change gives the members that duty, let each of them act as soon as it has restarted."""
     profile = cluster.profile
-    if not change.current or has_script(profile, change.current) or not has_script(profile, change.desired):
+    if not change.current or has_duty(profile, change.current) or not has_duty(profile, change.desired):
         return
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
     if broker and is_wanted(profile, change.desired, read_broker_config(ctx, broker.name)):

@@ -73,7 +73,8 @@ def is_idle(pod: Object) -> bool:
 
 
 def _get_waiting_reasons(pod: Object) -> set[str]:
-    statuses = pod.get("status", {}).get("containerStatuses") or ()
+    keys = "initContainerStatuses", "containerStatuses"
+    statuses = (each for key in keys for each in pod.get("status", {}).get(key) or ())
     return {status.get("state", {}).get("waiting", {}).get("reason") for status in statuses}
 
 

@@ -13,6 +13,7 @@ from ..cluster import names
 from ..cluster.history import drop_empty_fields
 from ..k8s.objects import get_container_status
 from ..k8s.quantities import parse_quantity
+from ..render import agent
 from ..server.profiles import find_server_container
 
 EMPTY_VALUES: tuple[t.Any, ...] = (None, {})  # in a pod template, these are equivalent to an absent field
@@ -24,9 +25,11 @@ def get_server_resources(template: Object) -> Object:
 
 
 def copy_pod_with_new_resources(template: Object, resources: Object) -> Object:
-    """Return a copy of a pod or pod template in which the server container has these resources."""
+    """Return a copy of a pod or pod template in which the server and its agent have these resources."""
     updated = copy.deepcopy(template)
-    find_server_container(updated["spec"], names.MEMBER_CONTAINER)["resources"] = resources
+    server = find_server_container(updated["spec"], names.MEMBER_CONTAINER)
+    server["resources"] = resources
+    agent.match_server(updated["spec"], server)
     return updated
 
 

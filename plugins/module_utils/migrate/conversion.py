@@ -31,6 +31,7 @@ class Conversion(t.NamedTuple):
 
     is_due: bool = False
     options: Options = {}  # values for the options of ``statefulset`` that the user has omitted
+    adds_agent: bool = False
     replaces_admin_password: bool = False
     replaces_mqtt_password: bool = False
     has_unfinished_restarts: bool = False
@@ -54,6 +55,7 @@ class Conversion(t.NamedTuple):
         variables = ", ".join(f"pc_{name}={str(value).lower()}" for name, value in self.options.items())
         sentences = {
             f"The cluster would be converted to layout {LAYOUT}.": self.is_due,
+            "The members would get the agent, which replaces any pod scripts.": self.adds_agent,
             f"Its restarts would be protected as with {variables}.": self.options,
             "The admin API would get generated credentials instead of the publicly known ones.": (
                 self.replaces_admin_password
@@ -84,6 +86,7 @@ def plan_conversion(
     return Conversion(
         is_due=True,
         options=protections,
+        adds_agent=not layout_1.has_layout(profile, template["spec"]),
         replaces_admin_password=bool(profile.admin_credential_env_vars)
         and not admin_credentials.get_referenced_secret_name(profile, template),
         replaces_mqtt_password=_may_accept_published_login(ctx, cluster, template),

@@ -2,23 +2,24 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What a cluster of release 0.6.0 or earlier gets with layout 1. Pure.
 
-Every deployment adds the volume guard and the administrator credentials, retains the volumes and tests the
-NetworkPolicy. This file has what a deployment would otherwise leave as it is.
+Every deployment adds the agent with the volume guard, and the administrator credentials. It also retains the
+volumes and tests the NetworkPolicy. This file has what a deployment would otherwise leave as it is.
 """
 
 from __future__ import annotations
 
 from ..base.aliases import Object, Options
-from ..cluster import sizing, volume_guard
+from ..cluster import sizing
 from ..cluster.image_facts import ImageFacts
 from ..cluster.managed_broker import Broker
 from ..render import probes
-from ..server.pod_scripts import ENGINE_ROLE, LOAD_SUBSCRIPTIONS, get_scripts
+from ..server.command import has_agent, list_duties
+from ..server.duties import ENGINE_ROLE, SUBSCRIPTIONS
 from ..server.profiles import Profile
 
 # The options that protect a restart, with the values that a new cluster gets.
 PROTECTIONS: Options = {
-    "probes": probes.SCRIPT_PRESET,
+    "probes": probes.RAFT_PRESET,
     "log_hold": True,
     "messages_on_broker": True,
     "member_services": True,
@@ -27,8 +28,7 @@ PROTECTIONS: Options = {
 
 def has_layout(profile: Profile, pod_spec: Object) -> bool:
     """Return whether the members' pods need no restart for this layout."""
-    server = profile.find_container(pod_spec)
-    return not volume_guard.is_supported(profile) or volume_guard.has_permit_volume(server)
+    return not profile.has_agent or has_agent(profile.find_container(pod_spec))
 
 
 def choose_protections(profile: Profile, pod_spec: Object, options: Options) -> Options:
@@ -38,8 +38,8 @@ def choose_protections(profile: Profile, pod_spec: Object, options: Options) -> 
     """
     server = profile.find_container(pod_spec)
     is_from_later_release = (
-        probes.has_script_probes(server)
-        or ENGINE_ROLE in get_scripts(server)
+        probes.has_raft_probes(server)
+        or ENGINE_ROLE in list_duties(server)
         or sizing.choose_member_allocator_env(profile, pod_spec)
     )
     if has_layout(profile, pod_spec) or is_from_later_release:
@@ -50,13 +50,13 @@ def choose_protections(profile: Profile, pod_spec: Object, options: Options) -> 
 def is_broker_restart_needed(facts: ImageFacts, template: Object, broker: Broker | None) -> bool:
     """Return whether the members have the probes ``raft``, and a restart would give the broker its probes.
 
-    Only the members' image is known to run the probes.
+    A broker with another image waits for the ``broker`` playbook, which also changes that image.
     """
     server = facts.profile.find_container(template["spec"])
     return (
-        probes.has_script_probes(server)
+        probes.has_raft_probes(server)
         and broker is not None
         and broker.container.get("startupProbe") in (None, probes.build_port_startup_probe(facts.profile))
         and broker.container["image"] == server["image"]
-        and not facts.explain_unusable_script(server["image"], LOAD_SUBSCRIPTIONS)
+        and not facts.explain_unusable_duty(server["image"], SUBSCRIPTIONS)
     )

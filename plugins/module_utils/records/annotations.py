@@ -69,12 +69,12 @@ def compute_checksum(text: str) -> str:
 
 @dataclass(frozen=True)
 class TrialRecord:
-    """The result of a trial: of the change from ``old_image`` or, if that is empty, of the pod scripts."""
+    """The result of a trial: of the change from ``old_image`` or, if that is empty, of the agent's duties."""
 
     old_image: str
     image: str
-    inputs: t.Annotated[str, REQUIRED] = ""  # the two digests, or the scripts' checksum and one digest
-    # A script's name, "upgrade" or "rollback" -> what went wrong
+    inputs: t.Annotated[str, REQUIRED] = ""  # the two digests, or the agent's checksum and one digest
+    # A duty's name, "upgrade" or "rollback" -> what went wrong
     failures: t.Annotated[t.Mapping[str, str], REQUIRED] = field(default_factory=dict)
 
     @property

@@ -12,6 +12,7 @@ import copy
 
 from ..agent.settings import Settings
 from ..base.aliases import Object
+from ..k8s.option_validation import validate_pinned_image
 from ..server.command import has_agent, list_duties, split_command
 from . import agent_code
 
@@ -23,6 +24,11 @@ _LOADER_COMMAND = (f"{FOLDER}/ld.so", "--library-path", f"{FOLDER}/lib")
 PYTHON_COMMAND = (*_LOADER_COMMAND, f"{FOLDER}/bin/python", "-I", "-Xutf8")
 _COMMAND = (*PYTHON_COMMAND, "-m", "placement_center.agent.main")
 _DIGEST_VARIABLE = "AGENT_DIGEST"
+
+
+def validate_python_image(value: str | None) -> str:
+    """Return the option ``agent_image``; empty if it is unset. Raise BadInput unless the image is pinned."""
+    return validate_pinned_image("agent_image", value, DEFAULT_PYTHON_IMAGE) if value else ""
 
 
 def add_agent(

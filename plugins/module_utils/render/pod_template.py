@@ -15,12 +15,14 @@ import typing as t
 from ..base.aliases import Object, Options
 from ..cluster import history, views
 from ..cluster.names import DEFAULT_PVC_TEMPLATE
-from ..cluster.object_defaults import ObjectDefaults
+from ..cluster.object_defaults import SAFE_VOLUMES_ANNOTATION, ObjectDefaults
 from ..k8s.option_validation import stringify_values
 from ..k8s.security import CONTAINER_SECURITY_CONTEXT, build_pod_security_context
 from ..server import versions
+from ..server.command import has_agent, list_duties
+from ..server.duties import MEMBER_PROBES
 from ..server.profiles import Profile
-from . import network, probes, script_setup
+from . import agent, member_duties, network, probes
 from .admin_credentials import is_mqtt_password_variable
 from .settings import ClusterSpec
 from .template_fields import PROBE_SECTIONS, FieldPath, get_field, set_field
@@ -44,7 +46,8 @@ class TemplateOptions(t.NamedTuple):
     user: int | None = None
     has_read_only_root: bool = False
     spread_constraints: list[Object] | None = None
-    scripts: list[str] | None = None
+    duties: list[str] | None = None  # of the agent, other than the probes
+    agent_image: str = ""
 
 
 def render_pod_template(
@@ -54,13 +57,15 @@ def render_pod_template(
 
     :param base: None for a template that has only the fixed fields.
     :param running_spec: the members' pod spec; None for a new cluster. The members keep its probe preset, its
-        script texts and its spelling of booleans, because a change of those would restart the members.
+        agent's code and its spelling of booleans, because a change of those would restart the members.
     :raises BadInput: the option ``probes`` or ``env`` is invalid.
     """
     profile = cluster.profile
     template = copy.deepcopy(base) if base else _build_fixed_fields(cluster)
     spec = template["spec"]
-    _set_server_fields(profile, profile.find_container(spec), options, running_spec)
+    server = profile.find_container(spec)
+    duties = _list_duties(profile, server, options, running_spec)
+    _set_server_fields(profile, server, options, running_spec)
     if options.config_map:
         views.find_config_volume(template)["configMap"]["name"] = options.config_map
     if options.grace_period is not None:
@@ -69,8 +74,14 @@ def render_pod_template(
         spec["securityContext"] = build_pod_security_context(options.user)
     if options.spread_constraints is not None:
         spec["topologySpreadConstraints"] = options.spread_constraints
-    if options.scripts is not None:
-        script_setup.add_to_pod_spec(profile, spec, options.scripts, running_spec)
+    is_unchanged = base and member_duties.is_unchanged(server, duties, profile.find_container(base["spec"]))
+    if options.duties is not None or (base and not is_unchanged):
+        member_duties.set_duties(profile, spec, duties, running_spec, options.agent_image)
+        if has_agent(server):
+            set_field(template, ("annotations", SAFE_VOLUMES_ANNOTATION), agent.NAME)
+    if options.probes is not None and running_spec and not has_agent(server):
+        overrides = probes.fill_in_preset(profile, options.probes, running_spec)
+        probes.keep_script_probes(server, profile.find_container(running_spec), overrides)
     _add_member_settings(template, options.member_settings)
     return template
 
@@ -108,6 +119,17 @@ def _build_fixed_fields(cluster: ClusterSpec) -> Object:
     return copy.deepcopy({"metadata": {"labels": cluster.labels}, "spec": spec})
 
 
+def _list_duties(
+    profile: Profile, server: Object, options: TemplateOptions, running_spec: Object | None
+) -> set[str]:
+    """Return the duties that a container has after the options are applied."""
+    duties = set(list_duties(server) if options.duties is None else options.duties)
+    if options.probes is None:
+        return duties
+    is_raft = probes.fill_in_preset(profile, options.probes, running_spec)["preset"] == probes.RAFT_PRESET
+    return duties | {MEMBER_PROBES} if is_raft else duties - {MEMBER_PROBES}
+
+
 def _set_server_fields(
     profile: Profile, server: Object, options: TemplateOptions, running_spec: Object | None
 ) -> None:
@@ -124,7 +146,6 @@ def _set_server_fields(
             server.pop(kind, None)
         option = probes.fill_in_preset(profile, options.probes, running_spec)
         server |= probes.build_probes(profile, option, versions.parse_image_version(server["image"]))
-        probes.keep_script_texts(server, running)
     _set_env(server, options, running)
     if options.pre_stop is not None:
         _set_pre_stop_handler(server, options.pre_stop)

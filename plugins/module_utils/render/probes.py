@@ -4,11 +4,13 @@
 
 from __future__ import annotations
 
+from ..agent import settings as agent_settings
 from ..base import errors
 from ..base.aliases import Object, Options
-from ..server import pod_scripts, versions
-from ..server.pod_scripts import MEMBER_ALIVE, MEMBER_READY
+from ..server import versions
+from ..server.command import find_script_probes
 from ..server.profiles import Profile, Version
+from .template_fields import PROBE_SECTIONS
 
 # preset -> probe -> initial delay, period, timeout (seconds), successes, failures
 PROBE_PRESETS: dict[str, dict[str, tuple[int, int, int, int, int]]] = {
@@ -18,12 +20,12 @@ PROBE_PRESETS: dict[str, dict[str, tuple[int, int, int, int, int]]] = {
     "update": {"readiness": (60, 10, 5, 1, 6), "liveness": (90, 30, 15, 1, 5)},
     # The startup probe already waits for the server, so the readiness probe needs no long initial delay.
     "quick": {"readiness": (1, 1, 3, 1, 10), "liveness": (90, 30, 15, 1, 5)},
-    # Scripts that read the raft status. They have their own, shorter timeouts. The readiness probe runs
-    # rarely and waits inside the script, because each run starts a process in the container.
-    "raft": {"readiness": (0, 15, 60, 1, 2), "liveness": (0, 8, 15, 1, 2)},
+    # The agent answers these from the raft status, and has its own, shorter timeouts. It waits for a lagging
+    # member before it answers, so the readiness probe's period delays no restart.
+    "raft": {"readiness": (0, 5, 60, 1, 2), "liveness": (0, 8, 15, 1, 2)},
 }
-SCRIPT_PRESET = "raft"
-_SCRIPT_BY_PROBE = {"readiness": MEMBER_READY, "liveness": MEMBER_ALIVE}
+RAFT_PRESET = "raft"
+_AGENT_PATH_BY_PROBE = {"readiness": agent_settings.READY_PATH, "liveness": agent_settings.ALIVE_PATH}
 _HANDLER_KEYS = frozenset(("exec", "grpc", "httpGet", "tcpSocket"))
 EARLIER_DEFAULT_PRESET = "tuned"  # earlier releases of this collection used it for every profile
 _PROBE_TIMING_FIELDS = (
@@ -64,15 +66,15 @@ def fill_in_preset(profile: Profile, probes_option: str | Options | None, pod_sp
     :raises BadInput: the option is invalid.
     """
     options = _parse_probes_option(probes_option)
-    if options.get("preset") == SCRIPT_PRESET and not profile.has_probe_scripts:
+    if options.get("preset") == RAFT_PRESET and not profile.has_agent:
         text, hint = f"profile {profile.name} does not support this preset.", "Omit ``pc_probes``."
-        raise errors.BadInput("statefulset.probes", SCRIPT_PRESET, text, hint, "probes_invalid")
-    if pod_spec is None:  # overrides without a preset were not written for the scripts
-        has_scripts = profile.has_probe_scripts and not options
-        return {"preset": SCRIPT_PRESET if has_scripts else profile.default_probe_preset, **options}
+        raise errors.BadInput("statefulset.probes", RAFT_PRESET, text, hint, "probes_invalid")
+    if pod_spec is None:  # overrides without a preset were not written for the agent's probes
+        is_raft = profile.has_agent and not options
+        return {"preset": RAFT_PRESET if is_raft else profile.default_probe_preset, **options}
     server = profile.find_container(pod_spec)
-    if has_script_probes(server):
-        return {"preset": SCRIPT_PRESET, **options}
+    if has_raft_probes(server):
+        return {"preset": RAFT_PRESET, **options}
     if "terminationGracePeriodSeconds" in server.get("livenessProbe", {}):  # see HANG_PROBE_TIMING
         return {"preset": profile.default_probe_preset, **options}
     current = server.get("readinessProbe") or {}
@@ -123,8 +125,8 @@ def build_probes(profile: Profile, probes_option: str | Options | None, version:
     tcp_handler = build_probe_handler(profile, None)
     probes: Object = {"startupProbe": build_port_startup_probe(profile) | (overrides.get("startup") or {})}
 
-    if preset == SCRIPT_PRESET:
-        return probes | _build_script_probes(profile, overrides)
+    if preset == RAFT_PRESET:
+        return probes | _build_raft_probes(overrides)
     paths = {"readiness": profile.get_readiness_probe_path(version), "liveness": profile.alive_path}
     for kind, path in paths.items():
         timing = PROBE_PRESETS[preset].get(kind)
@@ -141,51 +143,66 @@ def build_probes(profile: Profile, probes_option: str | Options | None, version:
     return probes
 
 
-def _build_script_probes(profile: Profile, overrides: Options) -> Object:
+def _build_raft_probes(overrides: Options) -> Object:
     probes = {}
-    for kind, script in _SCRIPT_BY_PROBE.items():
+    for kind, path in _AGENT_PATH_BY_PROBE.items():
         fields = overrides.get(kind) or {}
-        timing = zip(_PROBE_TIMING_FIELDS, PROBE_PRESETS[SCRIPT_PRESET][kind])
+        timing = zip(_PROBE_TIMING_FIELDS, PROBE_PRESETS[RAFT_PRESET][kind])
         probe: Object = {name: value for name, value in timing if value}  # the API server omits a 0
         if kind == "liveness":
             probe = HANG_PROBE_TIMING | probe
         if _HANDLER_KEYS.isdisjoint(fields):
-            probe |= pod_scripts.build_probe(script, profile.data_dir, profile.grpc_port)
+            probe |= build_agent_handler(path)
         probes[f"{kind}Probe"] = probe | fields
     return probes
 
 
-def has_script_probes(container: Object) -> bool:
+def has_raft_probes(container: Object) -> bool:
     """Return whether a member's container has a probe of the preset ``raft``."""
-    return any(pod_scripts.find_probe(container, script) for script in _SCRIPT_BY_PROBE.values())
+    return bool(list_agent_probes(container) or find_script_probes(container))
 
 
 def has_plain_default(profile: Profile, container: Object) -> bool:
-    """Return whether a member's readiness probe has the timing of a default preset without scripts."""
+    """Return whether a member's readiness probe has the timing of a default preset other than ``raft``."""
     timing = tuple(map((container.get("readinessProbe") or {}).get, _PROBE_TIMING_FIELDS))
     presets = (EARLIER_DEFAULT_PRESET, profile.default_probe_preset)
     return any(PROBE_PRESETS[preset]["readiness"] == timing for preset in presets)
 
 
-def keep_script_texts(container: Object, current: Object) -> None:
-    """Give the probes the texts that they have in ``current``, unless the image changes.
-
-    A new release of this collection therefore restarts no member.
-    """
-    for script in _SCRIPT_BY_PROBE.values():
-        key = pod_scripts.find_probe(container, script)
-        if key and key == pod_scripts.find_probe(current, script) and container["image"] == current["image"]:
-            container[key]["exec"] = current[key]["exec"]
+def keep_script_probes(container: Object, running: Object, overrides: Options) -> None:
+    """Replace the agent's probes with those of members that still run scripts, plus the user's overrides."""
+    for key in find_script_probes(running).keys() & list_agent_probes(container):
+        container[key] = running[key] | (overrides.get(key.removesuffix("Probe")) or {})
 
 
-def remove_script_probes(profile: Profile, container: Object) -> None:
-    """Replace the probes that run a script with those of the profile's best other preset."""
+def replace_script_probes(container: Object) -> None:
+    """Let the agent answer the probes that run a script."""
+    for key in find_script_probes(container):
+        del container[key]["exec"]
+        container[key] |= build_agent_handler(_AGENT_PATH_BY_PROBE[key.removesuffix("Probe")])
+
+
+def remove_raft_probes(profile: Profile, container: Object) -> None:
+    """Replace the probes of the preset ``raft`` with those of the profile's best other preset."""
     plain = build_probes(
         profile, profile.default_probe_preset, versions.parse_image_version(container["image"])
     )
-    for script in _SCRIPT_BY_PROBE.values():
-        if key := pod_scripts.find_probe(container, script):
-            container[key] = plain[key]
+    for key in (*list_agent_probes(container), *find_script_probes(container)):
+        container[key] = plain[key]
+
+
+def list_agent_probes(container: Object) -> list[str]:
+    """Return the container's keys of the probes that the agent answers."""
+    return [
+        key
+        for key in PROBE_SECTIONS
+        if (container.get(key) or {}).get("httpGet", {}).get("port") == agent_settings.PORT
+    ]
+
+
+def build_agent_handler(path: str) -> Object:
+    """Return the probe handler that asks the agent."""
+    return {"httpGet": {"path": path, "port": agent_settings.PORT}}
 
 
 def build_port_startup_probe(profile: Profile) -> Object:

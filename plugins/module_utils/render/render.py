@@ -25,7 +25,7 @@ from ..k8s.option_validation import stringify_values, validate_resources, valida
 from ..k8s.security import DEFAULT_RUN_AS_USER
 from ..server import config_keys, versions
 from ..server.profiles import PROFILES, Version
-from . import admin_credentials, node_address, probes, settings
+from . import admin_credentials, agent, node_address, probes, settings
 from . import config as deploy_config
 from . import storage_class as deploy_storage_class
 from .ebs_parameters import EBS_DRIVER
@@ -39,7 +39,7 @@ class TemplateFacts(t.NamedTuple):
     admin_secret_name: str = ""  # empty if the configuration does not use administrator credentials
     running_spec: Object | None = None  # the members' pod spec; None for a new cluster
     metadata: ObjectDefaults = ObjectDefaults()  # the labels and annotations of all objects
-    scripts: list[str] | None = None
+    duties: list[str] | None = None
     spread_constraints: list[Object] | None = None  # None for the default
 
 
@@ -100,7 +100,7 @@ def list_option_warnings(cluster: ClusterSpec, params: Options) -> list[str]:
         sts_options
         and profile.versioned_readiness_path
         and parse_image_version(params) is None
-        and probes.fill_in_preset(profile, sts_options["probes"], None)["preset"] != probes.SCRIPT_PRESET
+        and probes.fill_in_preset(profile, sts_options["probes"], None)["preset"] != probes.RAFT_PRESET
     ):
         text = (
             f"The tag of image {sts_options['image']} contains no version, so the readiness probe only"
@@ -258,7 +258,8 @@ def _fill_in_defaults(
         has_read_only_root=profile.logger_config_file in files
         and deploy_config.has_logs_on_data_volume(profile, files),
         spread_constraints=spread.apply_spread_option(constraints, options["spread"]),
-        scripts=facts.scripts,
+        duties=facts.duties,
+        agent_image=agent.validate_python_image(options["agent_image"]),
     )
 
 

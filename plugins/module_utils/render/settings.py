@@ -63,6 +63,7 @@ STATEFULSET_SPEC: dict[str, t.Any] = {
     "pre_stop": {"type": "dict"},
     "spread": {"type": "str", "default": "auto", "choices": ["auto", "ScheduleAnyway", "DoNotSchedule"]},
     "disruption_budget": {"type": "bool", "default": True},
+    "agent_image": {"type": "str"},
     "log_hold": {"type": "bool"},
     "messages_on_broker": {"type": "bool"},
     "member_services": {"type": "bool"},

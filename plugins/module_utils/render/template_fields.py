@@ -15,6 +15,7 @@ import typing as t
 from ..base.aliases import Object
 from ..cluster.object_defaults import MEMBER_CONTAINER
 from ..server.profiles import find_server_container
+from . import agent
 
 FieldPath = tuple[str, ...]
 
@@ -80,6 +81,8 @@ def set_field(template: Object, path: FieldPath, value: t.Any) -> None:
         holder.pop(section, None)
     else:
         holder[section] = list(updated.values()) if section in ITEM_KEYS else updated
+    if section in ("resources", "securityContext"):
+        agent.match_server(template["spec"], holder)
 
 
 def _replace_nested(parent: t.Any, keys: FieldPath, value: t.Any) -> t.Any:
@@ -112,6 +115,7 @@ def is_equivalent(template: Object, other: Object) -> bool:
 
 def _normalize(template: Object) -> Object:
     result = copy.deepcopy(template)
+    agent.match_server(result["spec"], _find_section_holder(result, "resources"))
     for section in ITEM_KEYS:
         _find_section_holder(result, section)[section] = get_field(template, (section,)) or {}
 

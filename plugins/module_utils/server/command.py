@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Reads from a container what runs in front of the server, and the server's own command. Pure.
 
-That is the agent, or the Bash scripts of releases 0.3.0 to 0.6.0, which running clusters, revisions and backups
-still contain. A script counts as the duty that has replaced it, so no other file needs to know the scripts.
+That is the agent, or the Bash scripts of releases 0.3.0 to 0.6.0, which running clusters, revisions and
+backups still contain. A script counts as the duty that has replaced it, so no other file knows the scripts.
 """
 
 from __future__ import annotations

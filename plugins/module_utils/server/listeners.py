@@ -10,7 +10,6 @@ from ..base.aliases import Object
 from ..base.untrusted import parse_non_negative_int
 from . import toml
 from .engine_role import Registration
-from .profiles import Profile
 from .shards import ByteReader
 
 CONFIG_TABLE = "mqtt_runtime.server"
@@ -36,11 +35,6 @@ LISTENERS = MQTT, MQTTS, WS, WSS = (
     Listener("wss", "websockets_port", 8085, 1888, has_tls=True, is_websocket=True),
 )
 PodPorts: t.TypeAlias = t.Mapping[Listener, int]
-
-
-def list_cache_script_arguments(profile: Profile) -> tuple[str, int, int]:
-    """Return the arguments of a script that uses ``broker-cache.sh``."""
-    return f"{profile.config_dir}/{profile.config_file}", profile.grpc_port, MQTT.default_port
 
 
 def parse_pod_ports(config: str) -> PodPorts:

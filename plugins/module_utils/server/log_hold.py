@@ -1,15 +1,13 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The log hold's limits, and its place in a container's command. This module does no I/O.
+"""The log hold's limits. This module does no I/O.
 
-The log hold keeps the raft log while a member is absent or lagging (see ``pod_scripts/log-hold.sh``).
+The log hold keeps the raft log while a member is absent or lagging (see ``agent/duties/log_hold.py``).
 """
 
 from __future__ import annotations
 
 import typing as t
-
-from . import pod_scripts
 
 REQUEST_KEY = "placement-center-log-hold"  # the value "until=UNIX_SECONDS" holds the log until that time
 REQUEST_SECONDS = 3600
@@ -24,8 +22,3 @@ class HoldLimits(t.NamedTuple):
 
 
 LIMITS = HoldLimits()
-
-
-def build_command_prefix(data_dir: str, grpc_port: int, limits: HoldLimits = LIMITS) -> list[str]:
-    """Return the words that precede the server's command."""
-    return pod_scripts.build_words(pod_scripts.LOG_HOLD, data_dir, grpc_port, *limits)

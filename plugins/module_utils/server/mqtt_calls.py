@@ -41,7 +41,7 @@ class MqttClient:
         return sorted(node for node in nodes if "meta" in node.roles)
 
     def is_placement_on_broker(self) -> bool:
-        """Return whether the key is set that lets the members' script act."""
+        """Return whether the key is set that lets the members' agents act."""
         return any(engine_role.ON_BROKER.encode() in value for value in self.list_values(engine_role.KEY))
 
     def list_values(self, prefix: str) -> list[bytes]:

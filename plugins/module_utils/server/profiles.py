@@ -137,7 +137,7 @@ class Profile:
     join_guard_min_version: Version | None = None
     metrics_path: str | None = None  # the Prometheus endpoint on the HTTP port; None if there is none
     default_probe_preset: str = "tuned"  # for a new cluster that does not get the preset "raft"
-    has_probe_scripts: bool = False  # the scripts of the preset "raft" can read this server's raft status
+    has_agent: bool = False  # the agent starts this server, and can read its raft status
     hang_probe_path: str | None = None  # any HTTP path that shows that the process is not frozen
     # The lists of versions cover the releases up to this one. None: no image of this profile needs a trial.
     last_listed_version: Version | None = None
@@ -383,7 +383,7 @@ PROFILES: dict[str, Profile] = {
         # Earlier releases have only /api/health/ready, which answers the kubelet with HTTP 401.
         versioned_readiness_path=((0, 4, 12), "/health/ready"),
         default_probe_preset="quick",
-        has_probe_scripts=True,
+        has_agent=True,
         hang_probe_path="/metrics",  # answers without credentials, and without a quorum
         env_prefix="ROBUST_MQ_SERVER_",
         node_id_env_var="ROBUST_MQ_SERVER_BROKER_ID",

@@ -5,6 +5,7 @@
 broker_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 broker_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
 broker_profile: "{{ pc_profile | default('') | robustmq.placement_center.given('auto') }}"
+broker_agent_image: "{{ pc_agent_image | default('') | robustmq.placement_center.given(omit) }}"
 broker_step_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_center.given(omit) }}"
 broker_allow_unknown_version: "{{ pc_allow_unknown_version | default('') | robustmq.placement_center.given(false) }}"
 broker_action: "{{ pc_broker_action | default('') | robustmq.placement_center.given('deploy') }}"

@@ -26,6 +26,10 @@ argument_specs:
       broker_adopt:
         description: Take over an existing broker that has the same object names. This restarts it.
         type: bool
+      broker_agent_image:
+        description: A copy of the official Python image for the agent in the broker's pod. By default, the broker gets the members'.
+        type: str
+        version_added: 0.7.0
       broker_step_timeout:
         description: Seconds to wait for the broker's pod.
         type: raw

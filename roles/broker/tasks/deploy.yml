@@ -20,6 +20,7 @@
     name: "{{ broker_name }}"
     profile: "{{ broker_profile }}"
     adopt: "{{ broker_adopt | default(_broker_adopt) }}"
+    agent_image: "{{ broker_agent_image | default(omit) }}"
     step_timeout: "{{ broker_step_timeout | default(omit) }}"
     allow_unknown_version: "{{ broker_allow_unknown_version }}"
     action: "{{ broker_action }}"

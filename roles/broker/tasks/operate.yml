@@ -15,6 +15,7 @@
     step_timeout: "{{ broker_step_timeout | default(omit) }}"
     action: "{{ broker_action }}"
     allow_unknown_version: "{{ broker_allow_unknown_version }}"
+    agent_image: "{{ broker_agent_image | default(omit) }}"
     discard_messages: "{{ broker_discard_messages | default(omit) }}"
     node_off: "{{ broker_node_off | default(omit) }}"
   register: broker_result

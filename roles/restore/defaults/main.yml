@@ -7,6 +7,7 @@ restore_name: "{{ pc_name | default('') | robustmq.placement_center.given('place
 restore_profile: "{{ pc_profile | default('') | robustmq.placement_center.given('auto') }}"
 restore_on_failure: "{{ pc_on_failure | default('') | robustmq.placement_center.given(omit) }}"
 restore_admin_secret: "{{ pc_admin_secret | default('') | robustmq.placement_center.given }}"
+restore_agent_image: "{{ pc_agent_image | default('') | robustmq.placement_center.given(omit) }}"
 restore_confirm_name: "{{ pc_confirm | default('') | robustmq.placement_center.given }}"
 restore_stable_seconds: "{{ pc_stable_seconds | default('') | robustmq.placement_center.given(omit) }}"
 restore_step_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_center.given(900) }}"

@@ -32,6 +32,10 @@ argument_specs:
           The Secret with the administrator credentials (profile C(v0_4)), which backups do not contain. The default is C(NAME-admin).
         type: str
         default: ""
+      restore_agent_image:
+        description: A copy of the official Python image for the agent in the broker's pod. By default, the broker gets the members'.
+        type: str
+        version_added: 0.7.0
       restore_confirm_name:
         description: >-
           The cluster's name, as confirmation. Unless both the cluster's name and the backup ID are confirmed, the role does a

@@ -18,6 +18,7 @@
             profile: "{{ restore_profile }}"
             on_failure: "{{ restore_on_failure | default(omit) }}"
             admin_secret: "{{ restore_admin_secret }}"
+            agent_image: "{{ restore_agent_image | default(omit) }}"
             confirm_name: "{{ restore_confirm_name }}"
             stable_seconds: "{{ restore_stable_seconds | default(omit) }}"
             step_timeout: "{{ restore_step_timeout }}"

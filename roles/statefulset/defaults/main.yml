@@ -27,6 +27,7 @@ statefulset_adopt: "{{ pc_adopt | default('') | robustmq.placement_center.given(
 statefulset_force: "{{ pc_force | default('') | robustmq.placement_center.given(false) }}"
 statefulset_protect: "{{ pc_protect | default('') | robustmq.placement_center.given(false) }}"
 statefulset_protect_users: "{{ pc_protect_users | default('') | robustmq.placement_center.structured([]) }}"
+statefulset_agent_image: "{{ pc_agent_image | default('') | robustmq.placement_center.given(omit) }}"
 statefulset_guard_claims: "{{ pc_guard_claims | default('') | robustmq.placement_center.given(false) }}"
 statefulset_stable_seconds: "{{ pc_stable_seconds | default('') | robustmq.placement_center.given(10) }}"
 statefulset_wait_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_center.given(900) }}"

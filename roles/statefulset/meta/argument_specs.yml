@@ -159,6 +159,13 @@ argument_specs:
         type: list
         elements: str
         default: []
+      statefulset_agent_image:
+        description: >-
+          A copy of the official Python image, from which the agent in each pod takes its interpreter. Only for RobustMQ 0.4. By
+          default, a cluster keeps its image, and a new cluster gets the official image from Docker Hub. A change restarts the
+          members one at a time, and reaches the broker at its next start.
+        type: str
+        version_added: 0.7.0
       statefulset_log_hold:
         description: >-
           Keep the raft log while a member is absent, so that the member returns with all records. Only for RobustMQ 0.4.8 to 0.4.11.

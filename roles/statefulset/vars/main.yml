@@ -26,6 +26,7 @@ statefulset_options:
   clients: "{{ statefulset_clients | default(_statefulset_clients) }}"
   http_clients: "{{ statefulset_http_clients }}"
   api_server_cidrs: "{{ statefulset_api_server_cidrs | default(omit) }}"
+  agent_image: "{{ statefulset_agent_image | default(omit) }}"
   log_hold: "{{ statefulset_log_hold | default(_statefulset_log_hold) }}"
   messages_on_broker: "{{ statefulset_messages_on_broker | default(_statefulset_messages_on_broker) }}"
   guard_claims: "{{ statefulset_guard_claims }}"

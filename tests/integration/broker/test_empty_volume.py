@@ -10,7 +10,8 @@ from tests.integration.support.cluster import kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.messages import Messages
 from tests.integration.support.playbooks.backup_runs import create_backup
-from tests.real.support.broker import POD, ManagedBroker
+from tests.integration.trial.support import assert_fully_protected
+from tests.real.support.broker import POD
 from tests.real.support.members import RealCluster
 from tests.real.support.servers import REFERENCE_SERVER
 
@@ -65,12 +66,12 @@ def test_volume_guard_blocks_the_broker_on_a_new_volume_until_its_messages_are_d
         wait_for_payloads(client, later)
 
 
-def test_image_without_bash_gets_warnings_and_playbooks_still_detect_a_new_broker_volume(cluster):
+def test_image_without_a_shell_gets_every_duty_but_cannot_test_the_network_policy(cluster):
     members = RealCluster.for_server(REFERENCE_SERVER, cluster.namespace)
-    output = members.play_successfully(
-        "deploy", pc_image=f"{REFERENCE_SERVER.image}-distroless", pc_network_policy=False
-    ).output
-    assert "messages_on_members" in output and "lacks Bash" in members.play_successfully("broker").output
-    volume = delete_pvc_and_pod(members)
-    ManagedBroker(members).wait_until_ready()
-    assert_loss_is_reported(members, volume)
+    image = f"{REFERENCE_SERVER.image}-distroless"
+    failure = members.play("deploy", pc_image=image).failure()
+    assert failure["reason"] == "policy_untested" and "Bash" in failure["msg"]
+    members.play_successfully("deploy", pc_image=image, pc_network_policy=False)
+    members.play_successfully("broker")
+    assert_fully_protected(members)
+    assert_loss_is_reported(members, delete_pvc_and_pod(members))

@@ -13,7 +13,7 @@ from tests.integration.support.members.messages import Messages
 from tests.integration.support.playbooks import releases
 from tests.integration.support.playbooks.evidence_archive import read_archive
 from tests.integration.support.playbooks.health_cases import read_member_ip
-from tests.integration.trial.support import list_scripts
+from tests.integration.trial.support import read_duties
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.power_loss import measure_power_loss, read_payloads
 
@@ -140,8 +140,8 @@ def test_broker_of_release_0_4_0_causes_one_warning_until_a_restart_adds_the_con
     health = run_status(members)
     assert health["healthy"] and health["codes"].count("restarts_unprotected") == 1
     assert "pc_broker_action=restart" in health["output"]
-    assert not members.play_successfully("broker").changed
-    assert "lost-writes" not in list_scripts(members, POD)
+    assert members.play_successfully("broker", "--check").changed
+    assert "lost-writes" not in read_duties(members, POD)
     members.play_successfully("broker", pc_broker_action="restart")
-    assert "lost-writes" in list_scripts(members, POD)
+    assert "lost-writes" in read_duties(members, POD)
     assert "restarts_unprotected" not in run_status(members)["codes"]

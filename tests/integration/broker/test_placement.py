@@ -14,6 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.e
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults, unplanned
+from tests.integration.support.members.duties import list_duties
 from tests.integration.support.members.elections import split_leaders
 from tests.integration.support.members.messages import Messages, call_grpc
 from tests.integration.support.members.raw_grpc import SERVICE
@@ -129,7 +130,7 @@ def test_enabling_pc_messages_on_broker_on_an_old_cluster_under_load_disconnects
     assert "saved/" in warning
 
     check_old_topics_move_only_after_a_confirmation(members, broker)
-    assert "volume-guard" in members.get("pod", POD)["spec"]["containers"][0]["command"]
+    assert "volume-guard" in list_duties(members.get("pod", POD))
 
 
 def check_old_topics_move_only_after_a_confirmation(members, broker):

@@ -10,8 +10,9 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.runtime import last_working
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker
 
-from tests.integration.broker.support import can_log_in
+from tests.integration.broker.support import can_log_in, read_pod_uids
 from tests.integration.support.cluster import NAME
+from tests.integration.support.members.duties import list_duties
 from tests.integration.support.members.volume_guard import deploy_and_expect_new_guard
 from tests.integration.support.playbooks import backup_runs, releases, restore_runs, upgrade_runs
 from tests.real.support.broker import ManagedBroker
@@ -58,6 +59,24 @@ def read_last_working_copy(cluster):
     return last_working.read(ctx, Broker(cluster.get("statefulset", "broker"), None))
 
 
+def check_conversion_to_the_agent(cluster, users):
+    """A Python image that cannot be pulled stops no server. The scripts return with a rollback."""
+    pods, variables = read_pod_uids(cluster), {**V0_4_DEPLOY, "pc_probes": "raft"}
+    missing = {"pc_agent_image": "127.0.0.1:1/python:3.13"}
+    assert cluster.play("deploy", **variables, **missing).failure()["reason"] == "image_unavailable"
+    assert cluster.play("broker", pc_broker_users=users, **missing).failure()["reason"] == "image_unavailable"
+    assert pods.items() <= read_pod_uids(cluster).items()
+
+    deploy_and_expect_new_guard(cluster, **variables)
+    assert "add the agent" in cluster.play_successfully("broker", "--check", pc_broker_users=users).output
+    cluster.play_successfully("broker", pc_broker_users=users)
+    assert "lost-writes" in list_duties(cluster.get("pod", "broker-101"))
+    assert cluster.play_successfully("broker", pc_broker_users=users).changed == 0
+
+    cluster.play_successfully("rollback")
+    assert not list_duties(cluster.get("pod", f"{NAME}-1"))
+
+
 @pytest.mark.parametrize("release", [releases.FIFTH, releases.SIXTH, releases.SEVENTH])
 def test_broker_deployed_by_an_earlier_release_keeps_its_users_and_settings(cluster, release, tmp_path):
     """No recording covers this: the members store the users, and the saved settings contain a private key."""
@@ -72,6 +91,7 @@ def test_broker_deployed_by_an_earlier_release_keeps_its_users_and_settings(clus
         saved.files.certificate and saved.files.config in cluster.get("configmap", "broker")["data"].values()
     )
     (user,) = users = BROKER_SETTINGS["pc_broker_users"]
+    check_conversion_to_the_agent(cluster, users)
     result = cluster.play_successfully("broker", pc_broker_users=users).last_result("pc_mqtt_users")
     assert not (result["created"] or result["updated"] or result["removed"])
     cluster.play_successfully("broker", pc_broker_action="restart")

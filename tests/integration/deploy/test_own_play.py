@@ -10,16 +10,12 @@ import re
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.pod_scripts import (
-    ENGINE_ROLE,
-    LOG_HOLD,
-    get_scripts,
-)
 
 from tests.integration.broker.support import run_status
 from tests.integration.log_hold.conftest import members
 from tests.integration.support.cluster import NAME, Object, PlaybookResult, kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.duties import list_duties
 from tests.real.support.members import QUICK_VARIABLES, RealCluster
 
 __all__ = ["members"]
@@ -107,9 +103,8 @@ def check_protections_are_present(objects: dict[str, Object]) -> None:
         f"Service/{NAME}-member-1",
     ]
     assert set(names) <= objects.keys()
-    (server,) = objects[f"StatefulSet/{NAME}"]["spec"]["template"]["spec"]["containers"]
-    assert "exec" in server["readinessProbe"] and "exec" in server["livenessProbe"]
-    assert {LOG_HOLD, ENGINE_ROLE} <= get_scripts(server).keys()
+    duties = list_duties(objects[f"StatefulSet/{NAME}"]["spec"]["template"])
+    assert {"log-hold", "engine-role", "member-probes"} <= set(duties)
     finalizers = objects[f"PersistentVolumeClaim/data-{NAME}-1"]["metadata"]["finalizers"]
     assert "placement-center.robustmq.io/guard" in finalizers
 

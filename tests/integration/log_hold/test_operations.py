@@ -12,13 +12,12 @@ from testbed import images
 from tests.integration.membership.support import REAL_SERVER
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.duties import list_duties
 from tests.integration.support.members.elections import split_leaders
 from tests.integration.support.playbooks.backup_runs import RESTIC, create_backup, create_repository
 from tests.integration.support.playbooks.replace_runs import NO_SNAPSHOTS
 from tests.integration.support.playbooks.restore_runs import run_restore
 from tests.integration.support.services.slow_storage import slow_storage_class
-from tests.real.support.members import RealCluster
-from tests.real.support.servers import REFERENCE_SERVER
 
 from .support import (
     assert_members_complete,
@@ -34,9 +33,7 @@ SNAPSHOT_SECONDS = int(os.environ.get("SNAPSHOT_SECONDS", "20"))
 
 
 def has_log_hold(members):
-    return (
-        "log-hold" in members.get("statefulset", NAME)["spec"]["template"]["spec"]["containers"][0]["command"]
-    )
+    return "log-hold" in list_duties(members.get("statefulset", NAME)["spec"]["template"])
 
 
 def test_enabling_pc_log_hold_on_an_existing_cluster_lets_upgrade_and_fence_lose_no_write_under_load(members):
@@ -106,18 +103,6 @@ def test_backups_with_the_log_hold_pass_a_drill_and_restore_with_and_without_the
     run = run_restore(members, snapshot_id, **key)
     assert run.exit_code == 0, run.output
     assert has_log_hold(members) and sorted(members.list_values(3, "k")) == values
-
-
-def test_pc_log_hold_is_skipped_with_a_warning_for_an_image_without_bash(cluster):
-    members = RealCluster.for_server(REFERENCE_SERVER, cluster.namespace)
-    distroless = {"pc_log_hold": True, "pc_image": f"{REFERENCE_SERVER.image}-distroless"}
-    failure = members.play("deploy", **distroless).failure()
-    assert failure["reason"] == "policy_untested" and "Bash" in failure["msg"]
-    distroless["pc_network_policy"] = False
-    assert "lacks Bash" in members.play_successfully("deploy", **distroless).output
-    assert not has_log_hold(members) and members.play_successfully("deploy", **distroless).changed == 0
-    members.play_successfully("deploy", pc_log_hold=True, pc_network_policy=False)
-    assert has_log_hold(members)
 
 
 def test_with_pc_log_hold_moving_all_raft_leaders_and_a_rollback_lose_no_write_under_load(members):

@@ -11,6 +11,7 @@ import typing as t
 
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, PlaybookResult, kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.duties import list_duties
 from tests.integration.support.members.volume_guard import let_start_empty
 from tests.integration.support.playbooks.call_health import get_reason_codes
 from tests.integration.support.playbooks.runbook import Runbook
@@ -98,7 +99,7 @@ def write_past_log_retention(cluster: RealCluster) -> WriteFlood:
     """Write more entries than RobustMQ 0.4 keeps in its raft log. Other versions get only 50 writes."""
     with WriteFlood(cluster, "old") as flood:
         flood.wait_for_count(1300 if cluster.profile == "v0_4" else 50, 180)
-    if "log-hold" in cluster.get("statefulset", NAME)["spec"]["template"]["spec"]["containers"][0]["command"]:
+    if "log-hold" in list_duties(cluster.get("statefulset", NAME)["spec"]["template"]):
         with WriteFlood(cluster, "further", max_rate=150):  # the log hold delays the first purge
             wait_until(
                 lambda: all(

@@ -6,23 +6,18 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import duties
+
 from testbed import images
 from tests.integration.broker.support import read_pod_uids
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.duties import list_duties
 from tests.real.support.broker import POD
 from tests.real.support.members import RealCluster
 
 TRIAL_LINE = "trial of image {}: "
-MEMBER_SCRIPTS = {"volume-guard", "log-hold", "engine-role", "member-ready", "member-alive"}
-BROKER_SCRIPTS = {
-    "volume-guard",
-    "message-retention",
-    "load-subscriptions",
-    "broker-alive",
-    "lost-writes",
-    "topic-repair",
-}
+MEMBER_DUTIES = set(duties.MEMBER_DUTIES)
 
 
 def format_faulty_image_name(fault: str) -> str:
@@ -47,13 +42,12 @@ def read_image(members: RealCluster, pod: str) -> str:
     return str(members.get("pod", pod)["spec"]["containers"][0]["image"])
 
 
-def list_scripts(members: RealCluster, pod: str = f"{NAME}-1") -> set[str]:
-    container = repr(members.get("pod", pod)["spec"]["containers"][0])
-    return {name for name in MEMBER_SCRIPTS | BROKER_SCRIPTS if repr(name) in container}
+def read_duties(members: RealCluster, pod: str = f"{NAME}-1") -> set[str]:
+    return set(list_duties(members.get("pod", pod)))
 
 
 def assert_fully_protected(members: RealCluster) -> None:
-    assert (list_scripts(members), list_scripts(members, POD)) == (MEMBER_SCRIPTS, BROKER_SCRIPTS)
+    assert (read_duties(members), read_duties(members, POD)) == (MEMBER_DUTIES, set(duties.BROKER_DUTIES))
 
 
 def list_trial_objects(members: RealCluster) -> list[str]:

@@ -25,10 +25,10 @@ from tests.integration.support.playbooks.backup_runs import create_backup
 from tests.real.support.broker import POD
 
 from .support import (
-    MEMBER_SCRIPTS,
+    MEMBER_DUTIES,
     TRIAL_LINE,
     assert_fully_protected,
-    list_scripts,
+    read_duties,
     read_image,
     tag_in_mirror,
 )
@@ -36,7 +36,7 @@ from .support import (
 pytestmark = pytest.mark.long
 
 
-def test_unknown_but_compatible_image_keeps_the_member_and_broker_scripts_after_upgrade_and_restore(
+def test_unknown_but_compatible_image_keeps_the_member_and_broker_duties_after_upgrade_and_restore(
     members, tmp_path
 ):
     broker, key = deploy_with_messages(members), create_key_file(tmp_path)
@@ -86,4 +86,4 @@ def test_operator_role_is_enough_to_test_an_unknown_image_in_a_restricted_namesp
     members.play_successfully("deploy")
     variables = {"pc_image": members.server.next, "pc_kubeconfig": account.kubeconfig, "pc_canary": True}
     members.play_successfully("upgrade", **variables)
-    assert list_scripts(members, f"{NAME}-3") == MEMBER_SCRIPTS
+    assert read_duties(members, f"{NAME}-3") == MEMBER_DUTIES

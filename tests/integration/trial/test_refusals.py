@@ -18,12 +18,12 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.playbooks.backup_runs import create_backup
 
 from .support import (
-    MEMBER_SCRIPTS,
+    MEMBER_DUTIES,
     TRIAL_LINE,
     assert_upgrade_refused,
     format_faulty_image_name,
-    list_scripts,
     list_trial_objects,
+    read_duties,
     tag_in_mirror,
 )
 
@@ -48,7 +48,7 @@ def test_image_that_cannot_delay_raft_log_purging_is_refused_unless_pc_log_hold_
         members, image, "log_not_held", pc_allow_unknown_version=True
     )
     members.play_successfully("deploy", pc_image=image, pc_log_hold=False)
-    assert list_scripts(members) == MEMBER_SCRIPTS - {"log-hold"}
+    assert read_duties(members) == MEMBER_DUTIES - {"log-hold"}
     assert "log_not_held" not in run_status(members)["codes"]
 
 
@@ -65,15 +65,13 @@ def test_upgrade_to_a_one_way_storage_format_needs_a_backup_and_cannot_be_rolled
 
 
 @pytest.mark.long
-def test_upgrade_refuses_an_image_that_is_missing_exits_hangs_or_has_no_bash(members):
+def test_upgrade_refuses_an_image_that_is_missing_exits_or_hangs(members):
     members.play_successfully("deploy")
     assert_upgrade_refused(members, "127.0.0.1:1/robustmq:v0.4.13", "image_unavailable")
     assert "exited with code 1" in assert_upgrade_refused(
         members, format_faulty_image_name("exits"), "pod_crashing"
     )
     assert_upgrade_refused(members, format_faulty_image_name("hangs"), "pod_crashing")
-    output = assert_upgrade_refused(members, format_faulty_image_name("distroless"), "log_not_held")
-    assert all(word in output for word in ("lacks Bash", "pc_messages_on_broker", "pc_probes"))
 
 
 @pytest.mark.long
@@ -90,7 +88,7 @@ def test_upgrade_to_an_unknown_image_needs_an_override_when_a_quota_blocks_the_p
     assert "few-pods" in assert_upgrade_refused(members, image, "version_unknown")
     run = members.play_successfully("upgrade", pc_image=image, pc_allow_unknown_version=True, pc_canary=True)
     assert "version_unknown" in run.output
-    assert list_scripts(members, f"{NAME}-3") == {"member-ready", "member-alive"}
+    assert read_duties(members, f"{NAME}-3") == {"volume-guard", "member-probes"}
 
 
 @pytest.mark.long
@@ -98,7 +96,7 @@ def test_upgrade_tests_an_image_again_after_its_tag_moves_or_its_saved_test_resu
     image = tag_in_mirror(members, members.server.next)
     assert "in a trial" in members.play_successfully("deploy", "--check", pc_image=image).output
     members.play_successfully("deploy", pc_image=image)
-    assert list_scripts(members) == MEMBER_SCRIPTS
+    assert read_duties(members) == MEMBER_DUTIES
     assert members.play_successfully("deploy", pc_image=image).changed == 0
 
     tag_in_mirror(members, format_faulty_image_name("misreads"))

@@ -9,7 +9,7 @@ import typing as t
 
 from ...base.errors import Refused, Unreachable
 from ...engine.context import ModuleContext
-from ...engine.message_placement import has_script
+from ...engine.message_placement import has_duty
 from ...server import engine_role
 from ...server.engine_role import ROLE, SYSTEM_TOPICS
 from ...server.mqtt_records import TENANT, Topic
@@ -43,7 +43,7 @@ def plan_placement(members: Members, is_wanted: bool) -> PlacementPlan:
     :raises Refused: the members' records cannot be read, or have an unknown format.
     """
     mqtt, profile = members.mqtt, members.spec.profile
-    if not has_script(profile, members.statefulset):  # each member has registered its role when it started
+    if not has_duty(profile, members.statefulset):  # each member has registered its role when it started
         return PlacementPlan()
     writes = (
         []

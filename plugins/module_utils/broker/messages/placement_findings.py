@@ -44,9 +44,9 @@ def check_topics(shards: t.Sequence[Shard], pod_by_id: t.Mapping[int, str], hint
 
 
 def check_roles(engine_pods: t.Sequence[str]) -> list[Reason]:
-    """Return a warning if members that run the script are still registered as storage engines."""
+    """Return a warning if members with the duty ``engine-role`` are still registered as storage engines."""
     text = (
-        f"New MQTT topics can be stored on {', '.join(engine_pods)}, because the script in the pod"
+        f"New MQTT topics can be stored on {', '.join(engine_pods)}, because the agent in the pod"
         " has not removed the role engine from the member's registration."
     )
     hint = "Run the ``broker`` playbook, which corrects the registration without a restart."
@@ -56,8 +56,8 @@ def check_roles(engine_pods: t.Sequence[str]) -> list[Reason]:
 def check_unusable_topics(names: t.Collection[str], is_repaired: bool, can_get_repair: bool) -> list[Reason]:
     """Return a warning that names the topics without a shard.
 
-    :param is_repaired: the broker's pod runs the script that repairs them.
-    :param can_get_repair: a restart would add that script.
+    :param is_repaired: the broker's agent repairs them.
+    :param can_get_repair: a restart would add that duty.
     """
     text = (
         f"{len(names)} MQTT topic(s) refuse every message, because RobustMQ has not created their shards:"

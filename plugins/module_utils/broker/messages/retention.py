@@ -12,7 +12,8 @@ from ...base.spelling.durations import SECONDS, convert_duration, format_seconds
 from ...cluster.managed_broker import Broker
 from ...engine.context import ModuleContext
 from ...server import mqtt_records, retention
-from ...server.pod_scripts import MESSAGE_RETENTION, get_scripts
+from ...server.command import list_duties
+from ...server.duties import MESSAGE_RETENTION
 from ...server.retention import DEFAULT_SECONDS
 from ..members import Members
 from .placement_findings import OPT_IN_HINT
@@ -23,11 +24,11 @@ class RetentionPlan(t.NamedTuple):
 
     stored_seconds: int
     seconds: int
-    needs_script: bool = False  # the broker must restart, because its pod cannot apply the retention
+    needs_duty: bool = False  # the broker must restart, because its pod cannot apply the retention
 
     def describe(self) -> list[str]:
         """Return the plan lines."""
-        old_seconds = DEFAULT_SECONDS if self.needs_script else self.stored_seconds
+        old_seconds = DEFAULT_SECONDS if self.needs_duty else self.stored_seconds
         if self.seconds == old_seconds:
             return []
         line = f"keep messages for {format_seconds(self.seconds)} instead of {format_seconds(old_seconds)}"
@@ -40,7 +41,7 @@ class RetentionPlan(t.NamedTuple):
         return [line] if self.seconds != DEFAULT_SECONDS else []
 
     def carry_out(self, members: Members) -> None:
-        """Store the retention, which the broker's script reads every minute."""
+        """Store the retention, which the broker's agent reads every minute."""
         if self.seconds != self.stored_seconds:
             members.mqtt.write(retention.build_write_request(members.spec.profile, self.seconds))
 
@@ -61,8 +62,8 @@ def decide_retention(
             " and members always keep messages for 7 days.",
             f"Unset ``pc_broker_message_retention``, or store topics on the broker alone. {OPT_IN_HINT}",
         )
-    lacks_script = broker is not None and MESSAGE_RETENTION not in get_scripts(broker.container)
-    return RetentionPlan(stored_seconds, seconds, is_on_broker and lacks_script and seconds < DEFAULT_SECONDS)
+    lacks_duty = broker is not None and MESSAGE_RETENTION not in list_duties(broker.container)
+    return RetentionPlan(stored_seconds, seconds, is_on_broker and lacks_duty and seconds < DEFAULT_SECONDS)
 
 
 def read_stored_seconds(members: Members) -> int:
@@ -78,7 +79,7 @@ def plan_retention(
     plan = decide_retention(
         read_stored_seconds(members), ctx.params.get("message_retention"), broker, is_on_broker
     )
-    cause = members.image_facts.explain_unusable_script(members.container["image"], MESSAGE_RETENTION)
+    cause = members.image_facts.explain_unusable_duty(members.container["image"], MESSAGE_RETENTION)
     if cause and plan.seconds < plan.stored_seconds:
         hint = "Unset ``pc_broker_message_retention``."
         raise Refused("config_other_version", f"Cannot shorten the message retention: {cause}", hint)

@@ -13,15 +13,17 @@ from ...cluster.managed_broker import Broker
 from ...copies.trial import rules
 from ...copies.trial.records import save_records
 from ...copies.trial.run import ImageTrial
-from ...server import pod_scripts, retention
+from ...server import retention
+from ...server.command import list_duties
+from ...server.duties import MESSAGE_RETENTION
 
 FRESH_BACKUP_HOURS = 1
 
 
 def list_broker_protections(broker: Broker | None, retention_seconds: int) -> list[str]:
-    """Return the broker's scripts that have an effect."""
-    idle = pod_scripts.MESSAGE_RETENTION if retention_seconds == retention.DEFAULT_SECONDS else ""
-    return [name for name in pod_scripts.list_names(broker.container) if name != idle] if broker else []
+    """Return the broker's duties that have an effect."""
+    idle = MESSAGE_RETENTION if retention_seconds == retention.DEFAULT_SECONDS else ""
+    return [name for name in list_duties(broker.container) if name != idle] if broker else []
 
 
 def approve_image(
@@ -29,7 +31,7 @@ def approve_image(
 ) -> tuple[Object, list[str]]:
     """Carry out a trial. Return the members' StatefulSet with its result, and the lines for the plan.
 
-    :param protections: the scripts that the cluster runs, and is to keep.
+    :param protections: the duties that the cluster has, and is to keep.
     :raises Refused: the cluster must not get this image.
     """
     ctx, image, running = trial.ctx, trial.image, trial.running_images

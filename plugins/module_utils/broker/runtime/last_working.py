@@ -18,14 +18,17 @@ from functools import partial
 from ...base.aliases import Object
 from ...base.errors import Conflict, InvalidObject
 from ...cluster.broker_names import BROKER_LABEL, CONFIG_FILE, CONTAINER, MEMBERS_ANNOTATION, is_managed
-from ...cluster.managed_broker import Broker, get_secret_of_volume
+from ...cluster.managed_broker import Broker, get_secret_of_volume, patch_statefulset
 from ...cluster.server_files import ServerFiles, encode
 from ...engine.context import ModuleContext
+from ...k8s.objects import build_merge_patch
 from ...k8s.preconditions import write_unless_edited
 from ...render.broker.config import TLS_DIR
 from ...render.pod_specs import REVISION_LABEL, build_owner_reference
 from ...server import toml
+from ...server.command import has_agent
 from ...server.profiles import find_server_container
+from . import self_recovery
 
 COPY_VOLUME = "last-working"
 
@@ -107,6 +110,8 @@ def put_back(ctx: ModuleContext, broker: Broker, saved: LastWorking) -> Broker:
         )
         _find_tls_mount(template)["name"] = COPY_VOLUME
 
+    if not has_agent(find_server_container(template["spec"], CONTAINER)):
+        _remove_agent(ctx, broker)
     metadata = {key: broker.statefulset["metadata"][key] for key in ("name", "namespace", "uid", "labels")}
     member_count = len(toml.parse(files.config)["meta_addrs"])
     statefulset = {
@@ -119,6 +124,13 @@ def put_back(ctx: ModuleContext, broker: Broker, saved: LastWorking) -> Broker:
         "spec": {**broker.statefulset["spec"], "template": template},
     }
     return Broker(kube.apply(statefulset, force=True), None)
+
+
+def _remove_agent(ctx: ModuleContext, broker: Broker) -> None:
+    """Remove the agent with a patch, because an apply keeps the fields that a start has added."""
+    template = copy.deepcopy(broker.template)
+    self_recovery.remove_agent(template["spec"])
+    patch_statefulset(ctx.kube, broker, {}, {"template": build_merge_patch(broker.template, template)})
 
 
 def _find_tls_mount(template: Object) -> Object:

@@ -28,7 +28,6 @@ from ...cluster.managed_broker import (
 from ...cluster.server_exit import MEMORY_HINT
 from ...engine import message_placement
 from ...engine.context import ModuleContext
-from ...engine.new_pods.image_check import explain_unusable_image, find_working_image
 from ...engine.new_pods.new_pod_check import NewPodCheck, ServerPods
 from ...engine.new_pods.placeholders import FitCheck
 from ...engine.operation import run_operation
@@ -36,9 +35,7 @@ from ...engine.pod_termination import wait_until_pods_are_gone
 from ...engine.volumes import broker_pvc_act
 from ...engine.volumes.reclaim_policy import retain_volumes
 from ...k8s.client import Kube
-from ...server import pod_scripts
-from ...server.listeners import list_cache_script_arguments
-from ...server.pod_scripts import LOST_WRITES, MESSAGE_RETENTION, VOLUME_GUARD
+from ...server.command import has_agent
 from ...server.protocol import GrpcCall
 from ..members import Members, read_members
 from ..messages import placement, retention, shared_subscriptions
@@ -55,7 +52,6 @@ class PreparedStart(t.NamedTuple):
     """What ``start`` needs."""
 
     name: str
-    scripts: pod_scripts.Scripts
     rewinds: list[GrpcCall]
     volume_plan: volume.VolumePlan
 
@@ -63,6 +59,12 @@ class PreparedStart(t.NamedTuple):
 def describe_restart(name: str, verb: str = "restart") -> str:
     """Return the plan line for a restart or stop of the broker."""
     return f"{verb} pod {broker_names.get_pod_name(name)}, which disconnects all MQTT clients"
+
+
+def describe_new_agent(broker: Broker | None) -> list[str]:
+    """Return the plan line for a broker that gets the agent at its next start."""
+    is_due = broker is not None and not has_agent(broker.container)
+    return ["add the agent to the broker's pod, in place of any pod scripts"] if is_due else []
 
 
 def check_new_pod(
@@ -115,7 +117,6 @@ def prepare_start(
     pods = {node: name for node, name in members.pod_by_id.items() if name in members.mqtt.pods}
     return PreparedStart(
         broker.name,
-        _choose_scripts(ctx, members, broker),
         plan_rewinds(ctx, members, pods),
         volume_plan or volume.VolumePlan(broker.name),
     )
@@ -130,7 +131,7 @@ def start(ctx: ModuleContext, members: Members, prepared: PreparedStart) -> None
     with _report_outage_on_error(), scale_up_on_error(ctx, members, prepared):
         saved = ctx.waiter.retry(lambda: last_working.read(ctx, broker))
         files = ctx.waiter.retry(lambda: last_working.read_files(ctx, broker))
-        fallback = None if saved == (files, broker.template) else saved
+        fallback = None if saved == (files, broker.template) and has_agent(broker.container) else saved
         stop(ctx.kube, broker, ctx.waiter)
         _rewind(ctx, members, prepared.rewinds)
         prepared.volume_plan.delete_unusable_pvc(ctx)
@@ -140,7 +141,7 @@ def start(ctx: ModuleContext, members: Members, prepared: PreparedStart) -> None
             wait_for_deletions(members, ctx.waiter)
             retention.create_permanent_topics(members)
         try:
-            running = _start_pod(ctx, members, broker, prepared.scripts, can_undo=bool(fallback))
+            running = _start_pod(ctx, members, broker, can_undo=bool(fallback))
         except pod.StartFailed as error:
             if fallback is None:
                 raise
@@ -237,7 +238,7 @@ def scale_up_on_error(ctx: ModuleContext, members: Members, prepared: PreparedSt
         with contextlib.suppress(PcError):
             broker = read_broker(ctx.kube, ctx.namespace, prepared.name) if ctx.has_lease else None
             if broker and (not broker.statefulset["spec"]["replicas"] or pod.has_closed_ports(broker)):
-                pod.scale_up(ctx, members, broker, prepared.scripts, admits_clients=True)
+                pod.scale_up(ctx, broker, pod.build_template(ctx, members, broker))
         raise
 
 
@@ -253,11 +254,11 @@ def _report_outage_on_error() -> t.Iterator[None]:
 
 
 def _start_pod(
-    ctx: ModuleContext, members: Members, broker: Broker, scripts: pod_scripts.Scripts, can_undo: bool
+    ctx: ModuleContext, members: Members, broker: Broker, can_undo: bool = False, keeps_template: bool = False
 ) -> Broker:
     if broker.needs_offset_check:
-        _rewind_to_own_volume(ctx, members, broker, scripts)
-    pod.scale_up(ctx, members, broker, scripts, admits_clients=True)
+        _rewind_to_own_volume(ctx, members, broker)
+    pod.scale_up(ctx, broker, broker.template if keeps_template else pod.build_template(ctx, members, broker))
     return pod.wait_until_ready(ctx, broker.name, can_undo)
 
 
@@ -269,48 +270,20 @@ def _undo(
     try:
         stop(ctx.kube, pod.require_broker(ctx, name), ctx.waiter)
         broker = last_working.put_back(ctx, pod.require_broker(ctx, name), saved)
-        return _start_pod(ctx, members, broker, pod_scripts.get_scripts(broker.container), can_undo=False)
+        return _start_pod(ctx, members, broker, keeps_template=True)
     except PcError as error:
         error.args = (f"{failure} The return to the last working settings failed too: {error}",)
         raise
 
 
-def _choose_scripts(ctx: ModuleContext, members: Members, broker: Broker) -> pod_scripts.Scripts:
-    """Return the scripts that precede the server, unless the broker's image cannot run them."""
-    profile, image = members.spec.profile, broker.container["image"]
-    working = find_working_image(broker.container, members.container)
-    if cause := explain_unusable_image(ctx, profile, members.statefulset, image, working):
-        ctx.warnings.append(
-            "messages_at_risk: If the broker's PVC is deleted, Kubernetes can start the broker on an empty"
-            f" volume, and only the status playbook reports that. After a crash, persistent sessions get no"
-            f" messages until you run the broker playbook. Cause: {cause}"
-        )
-        return {}
-    permit = f"{profile.config_dir}/{broker_names.PERMIT_FILE}"
-    arguments = {
-        VOLUME_GUARD: (profile.data_dir, permit),
-        MESSAGE_RETENTION: list_cache_script_arguments(profile),
-        # This one is last, because it runs the rest of the command twice.
-        LOST_WRITES: (*list_cache_script_arguments(profile), profile.data_dir),
-    }
-    return {
-        name: pod_scripts.build_words(name, *words)
-        for name, words in arguments.items()
-        if not members.image_facts.explain_unusable_script(image, name)
-    }
-
-
-def _rewind_to_own_volume(
-    ctx: ModuleContext, members: Members, broker: Broker, scripts: pod_scripts.Scripts
-) -> None:
+def _rewind_to_own_volume(ctx: ModuleContext, members: Members, broker: Broker) -> None:
     """Correct the offsets of the broker's shards, whose ends only a running broker can report.
 
     Clients stay out, because a client's message would move a shard's end.
     """
     if members.mqtt.list_subscriptions():
         ctx.log("starting the broker without clients, to compare its volume with the consumer offsets")
-        others = {name: words for name, words in scripts.items() if name != LOST_WRITES}
-        pod.scale_up(ctx, members, broker, others, admits_clients=False)
+        pod.scale_up(ctx, broker, pod.build_template(ctx, members, broker, admits_clients=False))
         running, rewinds = pod.wait_until_ready(ctx, broker.name), []
         try:
             rewinds = plan_rewinds(ctx, members, {BROKER_ID: broker_names.get_pod_name(broker.name)})

@@ -8,6 +8,7 @@ import contextlib
 import copy
 import time
 
+from ...base.aliases import Object
 from ...base.errors import Conflict, Refused, end_sentence
 from ...base.timing import STUCK_TIMEOUT_SECONDS
 from ...base.wait import describe_wait
@@ -24,8 +25,8 @@ from ...engine.pending_pods import choose_pending_timeout
 from ...k8s.client import Kube
 from ...k8s.event_messages import format_relevant_event
 from ...k8s.lookups import list_object_events
+from ...render import agent
 from ...server import listeners
-from ...server.pod_scripts import Scripts, set_scripts
 from ...server.profiles import find_server_container
 from ..members import Members
 from ..storage.volume import raise_if_lost
@@ -60,17 +61,27 @@ def require_broker(ctx: ModuleContext, name: str) -> Broker:
     return broker
 
 
-def scale_up(
-    ctx: ModuleContext, members: Members, broker: Broker, scripts: Scripts, admits_clients: bool
-) -> None:
-    """Create the pod of a stopped broker.
+def choose_python_image(ctx: ModuleContext, members: Members, broker: Broker) -> str:
+    """Return the agent's image for the broker's next start: the option's, the members', or the broker's."""
+    return (
+        agent.validate_python_image(ctx.params.get("agent_image"))
+        or agent.get_python_image(members.statefulset["spec"]["template"]["spec"])
+        or agent.get_python_image(broker.template["spec"])
+        or agent.DEFAULT_PYTHON_IMAGE
+    )
+
+
+def build_template(
+    ctx: ModuleContext, members: Members, broker: Broker, admits_clients: bool = True
+) -> Object:
+    """Return the broker's pod template with what a start adds, such as this release's agent.
 
     :param admits_clients: if False, the server listens on other MQTT ports than the clients use.
     """
-    template = copy.deepcopy(broker.statefulset["spec"]["template"])
+    template = copy.deepcopy(broker.template)
     container = find_server_container(template["spec"], CONTAINER)
-    set_scripts(container, self_recovery.add_topic_repair(members.image_facts, container["image"], scripts))
-    self_recovery.set_probes(members.image_facts, container, bool(scripts) and admits_clients)
+    python_image = choose_python_image(ctx, members, broker)
+    self_recovery.add_agent(members.image_facts, template["spec"], python_image, admits_clients)
     self_recovery.prepare_for_evictions(template, members.statefulset["spec"]["selector"])
     container.update(LOG_IN_STATUS)
     overrides = listeners.build_closing_overrides(read_broker_config(ctx, broker.name))
@@ -81,7 +92,13 @@ def scale_up(
         container["env"] += [{"name": name, "value": value} for name, value in closed.items()]
     if probe := container.get("readinessProbe", {}).get("tcpSocket"):
         probe["port"] = "mqtt" if admits_clients else listeners.MQTT.closed_port
-    patch_statefulset(ctx.kube, broker, {}, {"replicas": 1, "template": template})
+    return template
+
+
+def scale_up(ctx: ModuleContext, broker: Broker, template: Object) -> None:
+    """Create the pod of a stopped broker."""
+    spec = {"initContainers": None} | template["spec"]  # a merge patch removes only what it names
+    patch_statefulset(ctx.kube, broker, {}, {"replicas": 1, "template": template | {"spec": spec}})
 
 
 def wait_until_ready(ctx: ModuleContext, name: str, can_undo: bool = False) -> Broker:

@@ -15,10 +15,12 @@ from ...cluster.server_exit import MEMORY_HINT
 from ...cluster.server_files import ServerFiles
 from ...engine.context import ModuleContext
 from ...k8s.pod_diagnosis import OOM_KILLED
+from ...render import agent
 from ...render.broker.config import list_changed_settings
 from ...render.broker.render import compute_digest
 from ..members import Members
 from . import last_working, trial
+from .pod import choose_python_image
 
 _CERTIFICATE = "certificate"
 _TLS_ERROR = re.compile(r"private key|certificate", re.IGNORECASE)
@@ -42,10 +44,10 @@ class Precautions(t.NamedTuple):
         }
         return [line for line, files in steps.items() if files]
 
-    def carry_out(self, ctx: ModuleContext, members: Members, has_bash: bool) -> None:
+    def carry_out(self, ctx: ModuleContext, members: Members) -> None:
         """Take the steps, or raise Refused if the trial server fails."""
         if self.files_to_test and (
-            cause := trial.explain_failed_start(ctx, members, self.desired, self.files_to_test, has_bash)
+            cause := trial.explain_failed_start(ctx, members, self.desired, self.files_to_test)
         ):
             raise self._build_refusal(cause)
         if self.current and self.files_to_save:
@@ -68,7 +70,12 @@ class Precautions(t.NamedTuple):
 
 
 def plan_precautions(
-    ctx: ModuleContext, current: Broker | None, desired: Broker, files: ServerFiles, needs_start: bool
+    ctx: ModuleContext,
+    members: Members,
+    current: Broker | None,
+    desired: Broker,
+    files: ServerFiles,
+    needs_start: bool,
 ) -> Precautions:
     """Return the steps before the broker gets these files.
 
@@ -88,6 +95,8 @@ def plan_precautions(
     )
     if current and current.is_ready:
         changes = _list_changes(current, desired, working, files)
+        if agent.get_python_image(current.template["spec"]) != choose_python_image(ctx, members, current):
+            changes.append("agent")
     else:  # the defaults need no trial
         name_by_option = {"config": "pc_broker_config", "tls_secret": _CERTIFICATE}
         changes = [name for option, name in name_by_option.items() if ctx.params[option]]

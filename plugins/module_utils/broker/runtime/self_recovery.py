@@ -7,14 +7,16 @@
 
 from __future__ import annotations
 
+from ...agent.settings import ALIVE_PATH, PROFILE, STARTED_PATH, Settings
 from ...base.aliases import Object
+from ...cluster.broker_names import CONTAINER, PERMIT_FILE
 from ...cluster.image_facts import ImageFacts
 from ...cluster.nodes.spread import build_preferred_anti_affinity
 from ...cluster.scheduling import HOSTNAME_LABEL
-from ...render.probes import STARTUP_PROBE_TIMING, build_port_startup_probe
-from ...server import pod_scripts
-from ...server.listeners import list_cache_script_arguments
-from ...server.pod_scripts import BROKER_ALIVE, LOAD_SUBSCRIPTIONS, TOPIC_REPAIR, Scripts
+from ...render import agent, probes
+from ...server.command import find_script_probes
+from ...server.duties import BROKER_DUTIES, BROKER_PROBE, VOLUME_GUARD
+from ...server.profiles import find_server_container
 
 # Karpenter's do-not-disrupt and a PodDisruptionBudget are left out, because they would block node upgrades.
 AUTOSCALER_ANNOTATIONS = {
@@ -30,35 +32,39 @@ LIVENESS_TIMING = {
 }
 # The server closes its MQTT ports at once, but exits only after ten seconds. Killing it loses no message.
 GRACE_SECONDS, KUBERNETES_GRACE_SECONDS = 2, 30
-STARTUP_TIMING = STARTUP_PROBE_TIMING | {"timeoutSeconds": 600}
-REPAIR_SECONDS = 60  # by then, the server has given up creating a topic's shard
 
 
-def add_topic_repair(facts: ImageFacts, image: str, scripts: Scripts) -> Scripts:
-    """Return the scripts with the repair of topics, if the image can run it."""
-    if not scripts or facts.explain_unusable_script(image, TOPIC_REPAIR):
-        return scripts
-    arguments = *list_cache_script_arguments(facts.profile), facts.profile.http_port, REPAIR_SECONDS
-    # This one is last, because earlier releases take an unknown script for the start of the server's command.
-    return scripts | {TOPIC_REPAIR: pod_scripts.build_words(TOPIC_REPAIR, *arguments)}
+def add_agent(facts: ImageFacts, spec: Object, python_image: str, admits_clients: bool = True) -> None:
+    """Give the pod this release's agent, with the duties that its image can have, and with their probes.
+
+    :param admits_clients: if False, the agent only guards the volume.
+    """
+    container = find_server_container(spec, CONTAINER)
+    wanted = BROKER_DUTIES if admits_clients else (VOLUME_GUARD,)
+    duties = [name for name in wanted if not facts.explain_unusable_duty(container["image"], name)]
+    options = {VOLUME_GUARD: {"permit_file": f"{PROFILE.config_dir}/{PERMIT_FILE}"}}
+    agent.add_agent(spec, container, Settings(duties, options=options), python_image)
+    _remove_probes(container)
+    if BROKER_PROBE in duties:
+        container.setdefault("livenessProbe", probes.build_agent_handler(ALIVE_PATH) | LIVENESS_TIMING)
+    container.setdefault(
+        "startupProbe", probes.build_agent_handler(STARTED_PATH) | probes.STARTUP_PROBE_TIMING
+    )
 
 
-def set_probes(facts: ImageFacts, container: Object, has_scripts: bool) -> None:
-    """Set the probes that the container's image can run. The user's own probes stay."""
-    profile, image = facts.profile, container["image"]
-    for script in (LOAD_SUBSCRIPTIONS, BROKER_ALIVE):
-        container.pop(pod_scripts.find_probe(container, script), None)
-    port_probe = build_port_startup_probe(profile)
-    if container.get("startupProbe") == port_probe:
+def remove_agent(spec: Object) -> None:
+    """Undo ``add_agent``."""
+    container = find_server_container(spec, CONTAINER)
+    agent.remove_agent(spec, container)
+    _remove_probes(container)
+
+
+def _remove_probes(container: Object) -> None:
+    """Remove the startup and liveness probes of any release. The user's own probes stay."""
+    for key in (*find_script_probes(container), *probes.list_agent_probes(container)):
+        del container[key]
+    if container.get("startupProbe") == probes.build_port_startup_probe(PROFILE):
         del container["startupProbe"]
-    if has_scripts and not facts.explain_unusable_script(image, BROKER_ALIVE):
-        probe = pod_scripts.build_probe(BROKER_ALIVE, profile.grpc_port)
-        container.setdefault("livenessProbe", probe | LIVENESS_TIMING)
-    if has_scripts and not facts.explain_unusable_script(image, LOAD_SUBSCRIPTIONS):
-        probe = pod_scripts.build_probe(LOAD_SUBSCRIPTIONS, *list_cache_script_arguments(profile))
-        container.setdefault("startupProbe", probe | STARTUP_TIMING)
-    # The server replays its write-ahead files before it opens a port, and a liveness probe would kill it.
-    container.setdefault("startupProbe", port_probe)
 
 
 def prepare_for_evictions(template: Object, member_selector: Object) -> None:

@@ -7,8 +7,9 @@ from __future__ import annotations
 import secrets
 from dataclasses import replace
 
+from ...agent.settings import Settings
 from ...base.aliases import Object
-from ...base.errors import InvalidObject, end_sentence
+from ...base.errors import InvalidObject, Refused, end_sentence
 from ...cluster.broker_names import CONTAINER
 from ...cluster.managed_broker import Broker
 from ...cluster.server_exit import explain_exit
@@ -16,13 +17,14 @@ from ...cluster.server_files import ServerFiles
 from ...copies.trial import objects
 from ...engine import helper_pods
 from ...engine.context import ModuleContext
+from ...engine.pending_pods import has_image_error
 from ...k8s.objects import get_container_status, get_true_condition_types
 from ...k8s.quantities import parse_quantity
-from ...render import pod_specs
+from ...render import agent, pod_specs
 from ...render.broker.config import MQTT_PORTS, render_trial_config
-from ...server.pod_scripts import SHELL
 from ...server.profiles import Profile
 from ..members import Members
+from .pod import choose_python_image
 
 POLL_SECONDS = 0.5
 PENDING_TIMEOUT_SECONDS = 120  # includes the image pull
@@ -30,24 +32,26 @@ START_TIMEOUT_SECONDS = 120
 REQUESTS = {"cpu": "100m", "memory": "256Mi"}
 RAFT_MEMORY_BYTES = 256 << 20  # the trial server also runs raft, without which it would not load the TLS key
 # Sends an MQTT CONNECT without credentials, and expects any CONNACK.
-_CONNECT_COMMAND = (
-    f"exec 3<>/dev/tcp/127.0.0.1/{MQTT_PORTS['mqtt']}"
-    r" && printf '\x10\x11\x00\x04MQTT\x04\x02\x00\x3c\x00\x05trial' >&3"
-    r" && read -r -t 4 -N 1 <&3 && [[ $REPLY == $'\x20' ]]"
+_CONNECT_PROGRAM = (
+    f"import socket; broker = socket.create_connection(('127.0.0.1', {MQTT_PORTS['mqtt']}), 4);"
+    r" broker.sendall(b'\x10\x11\x00\x04MQTT\x04\x02\x00\x3c\x00\x05trial');"
+    r" raise SystemExit(broker.recv(1) != b'\x20')"
 )
 
 
-def explain_failed_start(
-    ctx: ModuleContext, members: Members, broker: Broker, files: ServerFiles, has_bash: bool
-) -> str:
+def explain_failed_start(ctx: ModuleContext, members: Members, broker: Broker, files: ServerFiles) -> str:
     """Return a clause that says why a trial server does not serve; empty if it serves.
 
     If Kubernetes does not run the pod, the result is empty too, and the run gets a warning.
+
+    :raises Refused: an image cannot be pulled.
     """
     kube, profile = ctx.kube, members.spec.profile
     files = replace(files, config=render_trial_config(profile, files.config, secrets.token_hex(32)))
     try:
-        pod = kube.create(build_pod(members.statefulset, profile, broker, has_bash))
+        pod = kube.create(
+            build_pod(members.statefulset, profile, broker, choose_python_image(ctx, members, broker))
+        )
         ctx.log(f"testing the broker's settings and certificate in pod {pod['metadata']['name']}")
         for dependent in objects.build_dependents(pod, profile, files):
             kube.create(dependent)
@@ -64,6 +68,10 @@ def explain_failed_start(
         if not is_evicted and (_is_running(pod) or explain_exit(pod)):
             return explain_exit(pod) or "the server does not answer MQTT clients"
         obstacle = helper_pods.explain_failure(kube, pod)
+        if has_image_error(pod):
+            text = f"Cannot pull an image of the broker's pod: {end_sentence(obstacle)}"
+            hint = "Check ``pc_agent_image``, the registry and the image pull secret. Nothing was changed."
+            raise Refused("image_unavailable", text, hint)
     except InvalidObject as error:
         obstacle = str(error)
     finally:
@@ -75,13 +83,9 @@ def explain_failed_start(
     return ""
 
 
-def build_pod(members: Object, profile: Profile, broker: Broker, has_bash: bool) -> Object:
+def build_pod(members: Object, profile: Profile, broker: Broker, python_image: str) -> Object:
     """Return the trial server's pod. ``members`` is their StatefulSet."""
-    check = (
-        {"exec": {"command": [SHELL, "-c", _CONNECT_COMMAND]}}
-        if has_bash
-        else {"tcpSocket": {"port": MQTT_PORTS["mqtt"]}}
-    )
+    check = {"exec": {"command": [*agent.PYTHON_COMMAND, "-c", _CONNECT_PROGRAM]}}
     fields = {
         "image": broker.container["image"],
         "resources": _build_resources(broker.container.get("resources", {}).get("limits", {})),
@@ -90,6 +94,8 @@ def build_pod(members: Object, profile: Profile, broker: Broker, has_bash: bool)
     }
     pod = objects.build_pod(members, profile, secrets.token_hex(3), fields)
     pod["spec"] |= pod_specs.extract_inherited_fields(broker.template["spec"])
+    # The agent has no duties here. It brings the Python that the probe needs.
+    agent.add_agent(pod["spec"], pod["spec"]["containers"][0], Settings(()), python_image)
     return pod
 
 

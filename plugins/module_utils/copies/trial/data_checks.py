@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Upgrades a test cluster and rolls it back, and checks its data after each step.
 
-No pod script runs here, so a failure is the server's own.
+No agent runs here, so a failure is the server's own.
 """
 
 from __future__ import annotations

@@ -9,11 +9,11 @@ import typing as t
 from ...base.aliases import Log
 from ...base.errors import Refused, end_sentence
 from ...cluster.image_facts import ROLLBACK, ImageFacts
-from ...server import pod_scripts
+from ...server import duties
 
 
 class Protection(t.NamedTuple):
-    """What a pod script gives a cluster, and how a user goes on without it."""
+    """What a duty of the agent gives a cluster, and how a user goes on without it."""
 
     name: str
     code: str
@@ -22,28 +22,32 @@ class Protection(t.NamedTuple):
 
 _DEPLOY = "change the image with ``robustmq.placement_center.deploy``, and set"
 ALLOW_UNKNOWN = "set ``pc_allow_unknown_version`` to true"
-_PROBES = Protection("the members' raft probes", "restarts_unprotected", "set ``pc_probes`` to quick")
 PROTECTIONS = {
-    pod_scripts.LOG_HOLD: Protection("the log hold", "log_not_held", f"{_DEPLOY} ``pc_log_hold`` to false"),
-    pod_scripts.ENGINE_ROLE: Protection(
+    duties.LOG_HOLD: Protection("the log hold", "log_not_held", f"{_DEPLOY} ``pc_log_hold`` to false"),
+    duties.ENGINE_ROLE: Protection(
         "the placement of messages on the broker",
         "messages_on_members",
         f"{_DEPLOY} ``pc_messages_on_broker`` to false",
     ),
-    pod_scripts.MEMBER_READY: _PROBES,
-    pod_scripts.MEMBER_ALIVE: _PROBES,
-    pod_scripts.LOAD_SUBSCRIPTIONS: Protection(
+    duties.MEMBER_PROBES: Protection(
+        "the members' raft probes", "restarts_unprotected", "set ``pc_probes`` to quick"
+    ),
+    duties.SUBSCRIPTIONS: Protection(
         "the loading of subscriptions after a crash", "restarts_unprotected", ALLOW_UNKNOWN
     ),
-    pod_scripts.BROKER_ALIVE: Protection(
-        "the broker's liveness probe", "restarts_unprotected", ALLOW_UNKNOWN
+    duties.BROKER_PROBE: Protection("the broker's liveness probe", "restarts_unprotected", ALLOW_UNKNOWN),
+    duties.FULL_VOLUME: Protection("the protection against a full volume", "messages_at_risk", ALLOW_UNKNOWN),
+    duties.CRASHED_SESSIONS: Protection(
+        "the repair of crashed subscribers' sessions", "messages_at_risk", ALLOW_UNKNOWN
     ),
-    pod_scripts.VOLUME_GUARD: Protection("the check for an empty volume", "messages_at_risk", ALLOW_UNKNOWN),
-    pod_scripts.LOST_WRITES: Protection(
+    duties.INTERNAL_TOPICS: Protection(
+        "the protection of the broker's internal topics", "acl_ineffective", ALLOW_UNKNOWN
+    ),
+    duties.LOST_WRITES: Protection(
         "the broker's protection against a power loss", "messages_at_risk", ALLOW_UNKNOWN
     ),
-    pod_scripts.TOPIC_REPAIR: Protection("the repair of unusable topics", "topic_unusable", ALLOW_UNKNOWN),
-    pod_scripts.MESSAGE_RETENTION: Protection(
+    duties.TOPIC_REPAIR: Protection("the repair of unusable topics", "topic_unusable", ALLOW_UNKNOWN),
+    duties.MESSAGE_RETENTION: Protection(
         "the shortened message retention",
         "messages_at_risk",
         "run ``robustmq.placement_center.broker`` with ``pc_broker_message_retention`` set to 7d",
@@ -52,15 +56,15 @@ PROTECTIONS = {
 
 
 def check_protections(
-    facts: ImageFacts, image: str, scripts: t.Iterable[str], allow_unknown_version: bool
+    facts: ImageFacts, image: str, names: t.Iterable[str], allow_unknown_version: bool
 ) -> list[Refused]:
-    """Return one error that names each of these scripts that has failed the image's trial."""
+    """Return one error that names each of these duties that has failed the image's trial."""
     record = facts.find_record(image)
     causes = {
-        PROTECTIONS[script]: cause
-        for script in scripts
-        if record and (cause := record.explain(script))
-        if not (allow_unknown_version and PROTECTIONS[script].opt_out == ALLOW_UNKNOWN)
+        PROTECTIONS[name]: cause
+        for name in names
+        if record and (cause := facts.explain_unusable_duty(image, name))
+        if not (allow_unknown_version and PROTECTIONS[name].opt_out == ALLOW_UNKNOWN)
     }
     if not causes:
         return []
@@ -87,7 +91,7 @@ def format_untried_warning(facts: ImageFacts, image: str, old_images: t.Iterable
             " or that a rollback works."
         )
     if not facts.is_listed(image) and not facts.find_record(image):
-        lost = [each.name for name, each in PROTECTIONS.items() if facts.explain_unusable_script(image, name)]
+        lost = [each.name for name, each in PROTECTIONS.items() if facts.explain_unusable_duty(image, name)]
         text += f" The probes and the message retention are unchecked, and these are off: {'; '.join(lost)}."
     return text
 

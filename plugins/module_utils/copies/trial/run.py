@@ -14,14 +14,15 @@ from ...base.wait import Waiter
 from ...cluster.image_facts import UPGRADE, ImageFacts
 from ...engine import helper_pods
 from ...engine.context import ModuleContext
-from ...engine.new_pods.image_check import LACKS_PROGRAMS, ImageTest, inspect_image
-from ...records.annotations import TrialRecord, compute_checksum
-from ...server.pod_script_texts import TEXT_BY_FILE
-from ...server.pod_scripts import LOG_HOLD, LOST_WRITES
-from . import data_checks, rules, samples, script_checks
+from ...engine.new_pods.image_digests import inspect_image
+from ...records.annotations import TrialRecord
+from ...render import agent_code
+from ...server.duties import BROKER_DUTIES, LOG_HOLD, LOST_WRITES, MEMBER_DUTIES
+from . import data_checks, duty_checks, rules, samples
 from .servers import CheckFailed, Servers, TrialBlocked
 
 IMAGE_TIMEOUT_SECONDS = 300
+ALL_DUTIES = frozenset((*MEMBER_DUTIES, *BROKER_DUTIES))
 
 
 @dataclass
@@ -93,11 +94,13 @@ class ImageTrial:
             raise TrialBlocked(new.obstacle or "The container runtime reports no digest")
         for old_image in self.facts.list_trials(self.image, self.running_images):
             old = self.running_images.get(old_image, "")
-            source = _get_digest(old) if old_image else compute_checksum(repr(TEXT_BY_FILE))
+            source = _get_digest(old) if old_image else agent_code.compute_digest(ALL_DUTIES)
             inputs = f"{source} {_get_digest(new.reference)}"
             failures = next((each.failures for each in self.facts.records if each.inputs == inputs), None)
             if failures is None:
-                failures = self._test_data(old, new.reference) if old_image else self._test_scripts(new)
+                failures = (
+                    self._test_data(old, new.reference) if old_image else self._test_duties(new.reference)
+                )
             self.facts = self.facts.add(TrialRecord(old_image, self.image, inputs, failures))
             if UPGRADE in failures:
                 return
@@ -118,32 +121,27 @@ class ImageTrial:
                 samples.store_user(servers)
         return failures
 
-    def _test_scripts(self, new: ImageTest) -> dict[str, str]:
+    def _test_duties(self, new: str) -> dict[str, str]:
         # Kubernetes ignores a tag in front of a digest, but restarts a container whose image name changes.
-        other_name = self.image if self.image != new.reference else self.image.replace("@", ":trial@")
+        other_name = self.image if self.image != new else self.image.replace("@", ":trial@")
 
         def test_without(failures: dict[str, str]) -> dict[str, str]:
-            scripts = rules.PROTECTIONS.keys() - failures.keys()
-            with self._create_servers("checking the pod scripts in a test cluster") as servers:
-                failures = failures | script_checks.find_failures(servers, new.reference, other_name, scripts)
-            self._log_if_passed(failures, "all pod scripts work")
+            duties = ALL_DUTIES - failures.keys()
+            with self._create_servers("checking the agent's duties in a test cluster") as servers:
+                failures = failures | duty_checks.find_failures(servers, new, other_name, duties)
+            self._log_if_passed(failures, "all duties work")
             return failures
-
-        if not new.has_bash:
-            return test_without(
-                dict.fromkeys(rules.PROTECTIONS, f"it turned out that the image {LACKS_PROGRAMS}")
-            )
 
         def test() -> dict[str, str]:
             failures: dict[str, str] = {}
             while True:
                 try:
                     return test_without(failures)
-                except CheckFailed as error:  # only these two scripts can block a server
-                    script = LOST_WRITES if isinstance(error, script_checks.BrokerBlocked) else LOG_HOLD
-                    if script in failures:
+                except CheckFailed as error:  # only these two duties can block a server
+                    duty = LOST_WRITES if isinstance(error, duty_checks.BrokerBlocked) else LOG_HOLD
+                    if duty in failures:
                         raise
-                    failures[script] = f"with {rules.PROTECTIONS[script].name}, {error}"
+                    failures[duty] = f"with {rules.PROTECTIONS[duty].name}, {error}"
 
         return rules.confirm_failures(test, self._log_repeat)
 

@@ -3,7 +3,7 @@
 """Starts, restarts and watches the servers of a test cluster.
 
 A server gets another image through a patch of its pod. The kubelet then restarts the container, which keeps
-its address and its data folder. With one pod per server, ports, probes and scripts are those of production.
+its address and its data folder. With one pod per server, ports, probes and duties are those of production.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ import secrets
 import typing as t
 from dataclasses import dataclass, field
 
+from ...agent.settings import Settings
 from ...base.aliases import Object
 from ...base.errors import Refused, Unreachable
 from ...base.wait import Waiter, describe_wait
@@ -28,6 +29,7 @@ from ...engine.pending_pods import has_ended, has_image_error
 from ...k8s.client import Kube
 from ...k8s.objects import get_container_status
 from ...k8s.pod_diagnosis import OOM_KILLED
+from ...render import agent
 from ...server.listeners import MQTT
 from ...server.mqtt_calls import MqttClient
 from ...server.mqtt_records import Login
@@ -40,7 +42,7 @@ T = t.TypeVar("T")
 
 MEMBER_IDS = (1, 2, 3)
 POLL_SECONDS = 0.3
-CHECK_SECONDS = 90  # allows for a raft election, and for a pod script that retries once a minute
+CHECK_SECONDS = 90  # allows for a raft election, and for a duty that retries once a minute
 MAX_CRASHES = 2  # a member exits if its pod's network does not let it join yet
 
 
@@ -102,15 +104,24 @@ class Servers:
             connection.connect(self.kube, EXPIRY_SECONDS if session else 0)
             yield connection
 
-    def add(self, node_id: int, image: str, fields: Object | None = None) -> None:
-        """Run a server on an empty folder. ``fields`` replace those of its container."""
+    def add(
+        self, node_id: int, image: str, fields: Object | None = None, settings: Settings | None = None
+    ) -> None:
+        """Run a server on an empty folder. ``fields`` replace those of its container.
+
+        :param settings: the agent's; None for a server without the agent.
+        """
         hosts = {member: self.pods[member]["status"]["podIP"] for member in self.member_ids}
         if node_id != BROKER_ID:  # with the guard, a member that reaches no peer starts no second cluster
             hosts |= {node_id: OWN_IP} | ({int(JOIN_GUARD_PEER_ID): "127.0.0.1"} if hosts else {})
         node = Node(node_id, hosts)
         fields = node.build_container_fields(self.profile, image) | (fields or {})
         suffix = f"{secrets.token_hex(2)}-{node_id}"
-        self.create(node, objects.build_pod(self.statefulset, self.profile, suffix, fields))
+        pod = objects.build_pod(self.statefulset, self.profile, suffix, fields)
+        if settings:
+            python_image = agent.get_python_image(self.statefulset["spec"]["template"]["spec"])
+            agent.add_agent(pod["spec"], pod["spec"]["containers"][0], settings, python_image)
+        self.create(node, pod)
 
     def create(self, node: Node, pod: Object) -> None:
         """Create a server's pod with its files, and wait until its container has been started."""

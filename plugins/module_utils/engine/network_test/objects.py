@@ -13,7 +13,6 @@ from ...cluster.server_exit import LOG_IN_STATUS
 from ...render import pod_specs
 from ...render.config import render_logger_config
 from ...server import toml
-from ...server.pod_scripts import SHELL
 from ...server.profiles import Profile
 from .rules import CLIENT_ROLE, TARGET_ROLE
 
@@ -96,7 +95,7 @@ def build_client(
         return {
             **pod["spec"]["containers"][0],
             "name": name,
-            "command": [SHELL, "-c", script, name, *addresses],
+            "command": ["/bin/bash", "-c", script, name, *addresses],
         }
 
     pod["spec"] |= {

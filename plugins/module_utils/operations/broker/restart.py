@@ -25,7 +25,8 @@ from ...engine.lock import raise_if_restore_unfinished
 from ...engine.operation import run_operation
 from ...migrate.layout_1 import is_broker_restart_needed
 from ...render.broker.config import find_missing_defaults
-from ...server.pod_scripts import LOST_WRITES, get_scripts
+from ...server.command import list_duties
+from ...server.duties import LOST_WRITES
 from ...server.retention import DEFAULT_SECONDS
 
 UNREAD_VARIABLES_NOTE = "The declared MQTT users and the broker's settings were neither read nor changed."
@@ -45,7 +46,7 @@ class Restart(BrokerOperation):
             certificate.check_secret(
                 last_working.get_mounted_tls_secret(broker.template), find_tls_secret(ctx, broker, [])
             )
-        self._precautions = plan_precautions(ctx, broker, broker, files, needs_start=True)
+        self._precautions = plan_precautions(ctx, members, broker, broker, files, needs_start=True)
         fit = lifecycle.check_new_pod(ctx, broker, broker)
         finding = findings.check_offsets(members, broker) if broker.is_ready else None
         self._skips_messages = finding is not None and finding.code != "unknown_fact"
@@ -53,6 +54,7 @@ class Restart(BrokerOperation):
             *fit.describe(),
             *self._precautions.describe(),
             *(["move the consumer offsets back to the last stored messages"] if self._skips_messages else []),
+            *lifecycle.describe_new_agent(broker),
             lifecycle.describe_restart(broker.name),
             *shared_subscriptions.describe_repair(ctx, members),
         ]
@@ -67,7 +69,7 @@ class Restart(BrokerOperation):
     def carry_out(self) -> None:
         """Make the writes."""
         ctx, broker = self.ctx, self._broker
-        self._precautions.carry_out(ctx, self.members, has_bash=bool(get_scripts(broker.container)))
+        self._precautions.carry_out(ctx, self.members)
         if self._skips_messages:
             lifecycle.request_offset_check(ctx.kube, broker)
         lifecycle.restart(ctx, self.members, broker)
@@ -108,7 +110,7 @@ class DeadNodeRelease(BrokerOperation):
     def carry_out(self) -> None:
         """Make the writes."""
         ctx, broker = self.ctx, self._broker
-        if self._has_lost_power and LOST_WRITES not in get_scripts(broker.container):
+        if self._has_lost_power and LOST_WRITES not in list_duties(broker.container):
             lifecycle.request_offset_check(ctx.kube, broker)
         dead_node.taint_node(ctx, broker, self._node, self._started_at)
         self.changed = True

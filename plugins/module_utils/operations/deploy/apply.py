@@ -34,11 +34,11 @@ from ...render import (
     admin_secret,
     field_ownership,
     leftover_volumes,
+    member_duties,
     network,
     pod_template,
     preserved_settings,
     render,
-    script_setup,
 )
 from ...render.changes import ObjectChange, is_externally_created
 from ...render.preserved_settings import ActiveConfigs
@@ -232,8 +232,8 @@ def _build_desired_statefulset(cluster: ClusterSpec, params: Options, facts: Dep
     if options["pre_stop"] is None:
         options = {**options, "pre_stop": facts.addresses.pre_stop}
     metadata = object_defaults.parse_object_default_options(params)
-    scripts, _warnings = choose_member_scripts(cluster, params, facts)
-    template_facts = render.TemplateFacts(secret_name, facts.get_member_pod_spec(), metadata, scripts)
+    duties, _warnings = choose_member_duties(cluster, params, facts)
+    template_facts = render.TemplateFacts(secret_name, facts.get_member_pod_spec(), metadata, duties)
     # Where the members can be spread depends on the rest of their pod template.
     draft = render.build_statefulset(cluster, options, config_map_name, files, template_facts)
     template_facts = template_facts._replace(
@@ -267,14 +267,14 @@ def _has_current_layout(cluster: ClusterSpec, facts: DeployFacts) -> bool:
     return facts.is_first_start or get_layout(facts.statefulset) == LAYOUT
 
 
-def choose_member_scripts(
+def choose_member_duties(
     cluster: ClusterSpec, params: Options, facts: DeployFacts
 ) -> tuple[list[str], list[str]]:
-    """Return the scripts that the members are to run, and a warning for each that they cannot have."""
+    """Return the duties of the members' agent, and a warning for each that they cannot have."""
     config = config_plan.build_desired_member_config(cluster, params, facts)
     settings = preserved_settings.get_effective_settings(cluster.profile, config)
     can_restart = not (facts.orphaned_pods or facts.is_scaled_in)
-    return script_setup.choose_scripts(
+    return member_duties.choose_duties(
         cluster.profile, params["statefulset"], settings, facts.get_member_pod_spec(), can_restart
     )
 

@@ -26,7 +26,7 @@ from ...engine.context import ModuleContext
 from ...engine.lock import lift_block_of_killed_run
 from ...engine.message_watch import warn_before_stopping
 from ...engine.network_test import run as enforcement
-from ...engine.new_pods import admission_checks, capacity_check, new_pod_check, unusable_scripts
+from ...engine.new_pods import admission_checks, capacity_check, new_pod_check
 from ...engine.observers import create_observer
 from ...engine.operation import Operation, Plan, run_operation
 from ...engine.volumes import data_annotations_act, pvc_record_act, reclaim_policy
@@ -43,6 +43,7 @@ from ...render import (
     admin_credentials,
     broker_access,
     field_ownership,
+    member_duties,
     redacted_diff,
     render,
     settings,
@@ -341,7 +342,7 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
         )
         raise_first([refusal] if refusal else [])
     if sts_options:
-        deploy_plan.warnings += apply.choose_member_scripts(cluster, params, facts)[1]
+        deploy_plan.warnings += apply.choose_member_duties(cluster, params, facts)[1]
         deploy_plan.warnings += _list_size_warnings(deploy_plan)
         deploy_plan.pvc_guard_changes = apply.plan_pvc_finalizer_changes(
             ctx.kube, cluster, sts_options["guard_claims"], facts
@@ -470,8 +471,10 @@ def _test_and_write_first_statefulset(
     """Test the image and the NetworkPolicy, and then write the Secrets and the StatefulSet."""
     cluster, change = deploy_plan.cluster, deploy_plan.statefulset_change
     facts = _test_first_image(ctx, deploy_plan, change)
-    current = change.current["spec"]["template"] if change.current else None
-    deploy_plan.warnings += unusable_scripts.remove_if_unusable(ctx, facts, change.desired, current)
+    current = change.current["spec"]["template"]["spec"] if change.current else None
+    deploy_plan.warnings += member_duties.remove_unusable(
+        facts, change.desired["spec"]["template"]["spec"], current
+    )
     enforcement.delete_leftovers(ctx)
     is_tested = ctx.params["statefulset"]["network_policy"] and deploy_plan.facts.has_no_data(cluster)
     digest = is_tested and enforcement.check_before_first_start(ctx, cluster.profile, change.desired)

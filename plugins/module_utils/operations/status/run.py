@@ -28,7 +28,7 @@ from ...engine import message_placement
 from ...engine.context import ModuleContext
 from ...engine.observers import create_observer
 from ...migrate import stamp
-from ...render import node_address, script_setup
+from ...render import member_duties, node_address
 from ...render.active_config import read_broker_connection_info, read_pod_template_config
 from ...server.profiles import PROFILES
 from ...server.shards import Shard, has_message_storage
@@ -199,7 +199,7 @@ def _explain_and_report(
         warnings += check_scripts_started(observer, observation)
         warnings += check_network_policy(ctx.kube, statefulset, observation)
         warnings += stamp.check_layout(statefulset) if params["protection"] else []
-        if single_copies == [] and message_placement.has_script(observer.profile, statefulset):
+        if single_copies == [] and message_placement.has_duty(observer.profile, statefulset):
             # Different leaders then affect no client, and a membership change reports them itself.
             health = replace(
                 health, concerns=tuple(each for each in health.concerns if each.code != "leaders_apart")
@@ -233,7 +233,7 @@ def _explain_and_report(
         health = evaluation.add_broker_problems(health, [*volume.reasons, *agents.problems, *mqtt.problems])
         warnings += [*volume.concerns, *mqtt.warnings, *agents.warnings]
         if not stamp.is_outdated(statefulset):
-            warnings += script_setup.check_probes(observer.profile, statefulset)
+            warnings += member_duties.check_probes(observer.profile, statefulset)
         warnings += check_timer_queues(observer.profile, config.files) if managed_broker else []
         if managed_broker:  # only a user's own broker needs the connection settings
             broker_view, notes = build_view(managed_broker, not mqtt.problems, mqtt.describe()), []

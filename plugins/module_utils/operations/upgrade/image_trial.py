@@ -14,10 +14,10 @@ from ...cluster import views
 from ...cluster.image_facts import ImageFacts
 from ...cluster.managed_broker import find_managed_broker
 from ...engine.context import ModuleContext
-from ...engine.new_pods.image_check import list_running_images
+from ...engine.new_pods.image_digests import list_running_images
 from ...engine.resize_rules import is_resource_only_change
 from ...k8s.objects import replace_pod_template
-from ...server import pod_scripts
+from ...server.command import list_duties
 from . import checks, stage
 
 
@@ -32,7 +32,7 @@ class TriedImage(t.NamedTuple):
 def try_image(
     ctx: ModuleContext, statefulset: Object, template: Object, options: stage.StageOptions
 ) -> TriedImage:
-    """Test the template's image if necessary. With a new image, the template gets the tested scripts.
+    """Test the template's image if necessary.
 
     :raises Refused: the members must not get this image.
     """
@@ -63,13 +63,11 @@ def try_image(
     from ...broker.runtime.image_change import approve_image, list_broker_protections
     from ...copies.trial.run import ImageTrial
 
-    protections = [each for each in pod_scripts.list_names(new) if each in pod_scripts.list_names(old)]
-    if image != old["image"]:
-        pod_scripts.update_texts(new)
-        if broker:  # the broker may be a release behind, and must work with the new members
-            running = list_running_images([broker.pod] if broker.pod else [], name) | running
-            seconds = read_stored_seconds(read_members(ctx, must_be_healthy=False))
-            protections += list_broker_protections(broker, seconds)
+    protections = [each for each in list_duties(new) if each in list_duties(old)]
+    if image != old["image"] and broker:  # the broker may be a release behind, and must work with the members
+        running = list_running_images([broker.pod] if broker.pod else [], name) | running
+        seconds = read_stored_seconds(read_members(ctx, must_be_healthy=False))
+        protections += list_broker_protections(broker, seconds)
     trial = ImageTrial(ctx, facts, replace_pod_template(statefulset, template), image, running)
     saved, lines = approve_image(trial, statefulset, protections)
     # The caller's plan is based on the earlier spec, so its write must still fail after any other edit.

@@ -18,18 +18,18 @@ from ...engine.context import ModuleContext
 from ...engine.lock import raise_if_restore_unfinished
 from ...engine.manual_scaling import detect_manual_scaling
 from ...engine.message_watch import warn_before_stopping
-from ...engine.new_pods import unusable_scripts
 from ...engine.new_pods.placeholders import FitCheck
 from ...engine.operation import Operation, Plan, run_operation
+from ...engine.resize_rules import is_resource_only_change
 from ...engine.restart_costs import read_restart_costs
 from ...engine.service_removal import forecast_client_stall
 from ...k8s.client import require_statefulset
-from ...k8s.objects import replace_pod_template
 from ...migrate import stamp
-from ...render import active_config, script_setup, settings
+from ...render import active_config, agent, member_duties, settings
 from ...render.changes import iter_changed_paths
 from ...render.pod_template import render_pod_template
-from ...server.pod_scripts import LOG_HOLD, get_scripts
+from ...server.command import list_duties
+from ...server.duties import LOG_HOLD
 from . import checks, patches, repair, resize_run, stage
 from .changes import Changes, choose_template, limit_member_settings, parse_changes
 from .forecast import build_rollout_plan, format_rollout_plan
@@ -117,7 +117,7 @@ class Staging(Operation):
             self._describe_update()
             if self._draft.staged.changed:
                 self._check_new_template()
-            else:  # the only change was a script that the image cannot run
+            else:  # the only change was a duty that the image cannot have
                 self._fit = _check_staged_template(ctx, self._draft, self._observation)
         if self._fit and not ctx.check_mode:
             self._fit.carry_out(ctx)
@@ -201,7 +201,7 @@ def _draft_template(ctx: ModuleContext, request: StageRequest) -> Draft:
     if completed != current and not changes.template:
         _require_current_layout(ctx, statefulset)
 
-    notes = script_setup.remove_if_config_is_unsuitable(ctx.profile, completed, config_maps)
+    notes = member_duties.remove_if_config_is_unsuitable(ctx.profile, completed, config_maps)
     if completed != requested:
         template = completed
         staged = stage.dry_run_pod_template_patch(kube, statefulset, template, options)
@@ -210,14 +210,17 @@ def _draft_template(ctx: ModuleContext, request: StageRequest) -> Draft:
 
 
 def _apply_image_trial(ctx: ModuleContext, request: StageRequest, draft: Draft) -> Draft:
-    """Test the template's image, and return the draft without the scripts that the image cannot run."""
+    """Test the template's image, and return the draft with the agent and the duties for that image."""
     staged, template = draft.staged, draft.template
     drafted = staged.patched_statefulset["spec"]["template"]
     tested = copy.deepcopy(drafted)
     statefulset, facts, trial_lines = try_image(ctx, staged.statefulset, tested, request.options)
-    notes = unusable_scripts.remove_if_unusable(
-        ctx, facts, replace_pod_template(statefulset, tested), statefulset["spec"]["template"]
-    )
+    current = statefulset["spec"]["template"]
+    notes = member_duties.remove_unusable(facts, tested["spec"], current["spec"])
+    if is_resource_only_change(current, tested):  # the pods may be resized in place
+        agent.match_server(tested["spec"], ctx.profile.find_container(tested["spec"]))
+    elif tested != current:
+        member_duties.update_agent(ctx.profile, tested["spec"])
     if tested != drafted:
         template = tested
         staged = stage.dry_run_pod_template_patch(ctx.kube, statefulset, template, request.options)
@@ -290,7 +293,7 @@ def _build_plan(
         ctx.kube, ctx.namespace, observation, ctx.profile, config_map_name, keeps_volumes
     )
     container = ctx.profile.find_template_container(staged.patched_statefulset)
-    if observation.sts and LOG_HOLD not in get_scripts(container):  # the plan must not count on the hold
+    if observation.sts and LOG_HOLD not in list_duties(container):  # the plan must not count on the hold
         observation = replace(observation, sts=replace(observation.sts, has_log_hold=False))
     image, warning = container["image"], forecast_client_stall(ctx, observation)
     if not checks.must_repair_first(observation, health):
@@ -317,18 +320,22 @@ def _pull_image_and_write_template(
     config_maps: list[Object],
     change: active_config.TemplateChange,
 ) -> None:
-    image = ctx.profile.find_template_container(staged.patched_statefulset)["image"]
     pods = [member.pod for member in observation.members if member.pod and member.pod.node]
-    if request.bring_image:
+    old, new = (each["spec"]["template"]["spec"] for each in (staged.statefulset, staged.patched_statefulset))
+    image, python_image = ctx.profile.find_container(new)["image"], agent.get_python_image(new)
+    nodes_by_image = {image: {pod.node for pod in pods if pod.image == image}}  # these nodes have it
+    if python_image not in ("", agent.get_python_image(old)):
+        nodes_by_image[python_image] = set()
+    for each in nodes_by_image if request.bring_image else ():
         pre_pull_image(
             ctx.kube,
             ctx.profile,
             staged.patched_statefulset,
-            image,
+            each,
             {pod.node for pod in pods},
             request.image_timeout,
             ctx.progress.log,
-            {pod.node for pod in pods if pod.image == image},
+            nodes_by_image[each],
         )
     change.open_engine_port(dry_run=False)
     # Write the ConfigMaps first, so that no revision ever refers to a ConfigMap that does not exist.

@@ -28,6 +28,11 @@ def list_pod_pids(cluster: Cluster, pod: str) -> list[int]:
     return [pid for _started_at, pid in sorted(pids)]
 
 
+def is_wrapper(command: bytes) -> bool:
+    """Return whether a command line is the agent's, or that of an earlier release's script."""
+    return b"agent.main" in command or command.startswith(b"/bin/bash")
+
+
 def find_server_pid(cluster: Cluster, ordinal: int) -> int | None:
     """Return the PID of a member's server process, or None if it is not running."""
     return find_server_pid_in_pod(cluster, f"{NAME}-{ordinal}")
@@ -38,7 +43,7 @@ def find_server_pid_in_pod(cluster: Cluster, pod: str) -> int | None:
     for pid in list_pod_pids(cluster, pod):
         with contextlib.suppress(OSError):
             command = pathlib.Path(f"/proc/{pid}/cmdline").read_bytes()
-            if b"--conf" in command and not command.startswith(b"/bin/bash"):  # not the log hold
+            if b"--conf" in command and not is_wrapper(command):
                 return pid
     return None
 

@@ -8,6 +8,7 @@ import typing as t
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.duties import list_duties
 
 PERMIT = "placement-center.robustmq.io/allow-empty-volume"
 
@@ -38,14 +39,14 @@ def let_start_empty(cluster: Cluster, ordinal: int) -> None:
 def is_guarded(cluster: Cluster) -> bool:
     """Return whether every member's pod runs the guard."""
     pods = (cluster.get("pod", f"{NAME}-{ordinal}") for ordinal in cluster.ordinals)
-    return all("volume-guard" in pod["spec"]["containers"][0]["command"] for pod in pods)
+    return all("volume-guard" in list_duties(pod) for pod in pods)
 
 
 def deploy_and_expect_new_guard(cluster: Cluster, **variables: t.Any) -> None:
     """Deploy an earlier release's cluster: the members restart once, as planned, and the broker does not."""
     broker_uid = cluster.find("pod", "broker-101").get("metadata", {}).get("uid")
     plan = cluster.play_successfully("deploy", "--check", **variables).last_result("pc_apply")
-    assert "volume-guard" in plan["template"]["spec"]["containers"][0]["command"] and not is_guarded(cluster)
+    assert "volume-guard" in list_duties(plan["template"]) and not is_guarded(cluster)
     cluster.play_successfully("deploy", **variables)
     assert is_guarded(cluster) and cluster.play_successfully("deploy", **variables).changed == 0
     assert cluster.find("pod", "broker-101").get("metadata", {}).get("uid") == broker_uid

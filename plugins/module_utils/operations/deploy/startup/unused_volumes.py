@@ -84,8 +84,6 @@ def has_pod_never_started(pod: Object) -> bool:
         return False
     if terminations:
         return all(entry.get("reason") in pod_diagnosis.START_FAILURE_REASONS for entry in terminations)
-    cannot_start = pod_diagnosis.CODE_BY_WAITING_REASON.get(state.get("waiting", {}).get("reason")) in (
-        "pod_image",
-        "pod_config",
-    )
-    return cannot_start and not status.get("restartCount")
+    # The server also cannot start while an init container, such as the agent's, cannot.
+    code, _message = pod_diagnosis.diagnose_pod(pod, status, is_ready=False)
+    return code in ("pod_image", "pod_config") and "waiting" in state and not status.get("restartCount")

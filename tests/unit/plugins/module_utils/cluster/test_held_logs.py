@@ -9,16 +9,13 @@ from dataclasses import replace
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import content, held_logs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import (
-    log_hold,
     metrics,
-    pod_scripts,
     profiles,
 )
 
 from .test_content_write_rate import EMPTY_SNAPSHOTS, build_observation_at
 
 V0_4 = profiles.PROFILES["v0_4"]
-LOG_HOLD_PREFIX = log_hold.build_command_prefix(V0_4.data_dir, V0_4.grpc_port)
 
 
 def build_member(member, snapshot, has_hold):
@@ -68,13 +65,6 @@ def test_write_rate_check_reports_a_raft_groups_steady_high_rate_despite_a_burst
     snapshots = EMPTY_SNAPSHOTS._replace(hold_room_entries={"held": 190_000})
     assert "at 150 log entries" in content.check_write_rate(write_rate, snapshots, 1, 8).message
     assert content.is_write_rate_persistently_high(write_rate, snapshots, 8)
-
-
-def test_profile_is_detected_from_a_command_wrapped_by_the_log_hold_script():
-    container = {"command": [*LOG_HOLD_PREFIX, *V0_4.build_command()]}
-    assert profiles.detect_profile_from_container(container) == V0_4
-    pod_scripts.set_scripts(container, {})
-    assert container["command"] == V0_4.build_command()
 
 
 @pytest.mark.parametrize(

@@ -11,11 +11,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     ImageFacts,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import TrialRecord
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.pod_scripts import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.duties import (
     ENGINE_ROLE,
-    LOAD_SUBSCRIPTIONS,
     LOG_HOLD,
     LOST_WRITES,
+    SUBSCRIPTIONS,
     TOPIC_REPAIR,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
@@ -32,8 +32,8 @@ def list_codes(facts, old, new, allow=False):
 def test_image_of_an_unknown_release_needs_trial_runs_and_may_run_no_release_specific_script_untested(image):
     assert NO_TRIALS.list_trials(image, [KNOWN]) == [KNOWN, ""]
     assert NO_TRIALS.list_trials(KNOWN, [image]) == [image]
-    for script in (LOG_HOLD, ENGINE_ROLE, LOAD_SUBSCRIPTIONS, LOST_WRITES, TOPIC_REPAIR):
-        assert NO_TRIALS.explain_unusable_script(image, script) and NO_TRIALS.can_offer(image, script), script
+    for duty in (LOG_HOLD, ENGINE_ROLE, SUBSCRIPTIONS, LOST_WRITES, TOPIC_REPAIR):
+        assert NO_TRIALS.explain_unusable_duty(image, duty) and NO_TRIALS.can_offer(image, duty), duty
 
 
 def test_image_needs_no_trial_run_for_a_known_release_or_on_the_contract_profile():
@@ -41,10 +41,10 @@ def test_image_needs_no_trial_run_for_a_known_release_or_on_the_contract_profile
     assert not ImageFacts(PROFILES["contract"]).list_trials(MIRRORED, [NEW])
 
 
-def test_pod_script_that_failed_its_trial_on_an_image_is_unusable_but_other_scripts_stay_usable():
+def test_duty_that_failed_its_trial_on_an_image_is_unusable_but_other_duties_stay_usable():
     facts = NO_TRIALS.add(TrialRecord("", NEW, failures={LOG_HOLD: "the log was purged"}))
-    assert "the log was purged" in facts.explain_unusable_script(NEW, LOG_HOLD)
-    assert not facts.can_offer(NEW, LOG_HOLD) and not facts.explain_unusable_script(NEW, ENGINE_ROLE)
+    assert "the log was purged" in facts.explain_unusable_duty(NEW, LOG_HOLD)
+    assert not facts.can_offer(NEW, LOG_HOLD) and not facts.explain_unusable_duty(NEW, ENGINE_ROLE)
 
 
 @pytest.mark.parametrize(

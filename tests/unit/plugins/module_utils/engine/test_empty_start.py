@@ -7,6 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.settings import Settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
     evaluation,
     views,
@@ -46,7 +47,11 @@ HEALTHY = load_recorded_observation("two-of-three-joined").members[:2]
 
 
 def build_member(status, permit=None, ordinal=1, is_guarded=True):
-    container = {"name": V0_4.container_name, "image": "server", "command": volume_guard.build_words(V0_4)}
+    container = {
+        "name": V0_4.container_name,
+        "image": "server",
+        "command": [Settings(["volume-guard"]).format()],
+    }
     if is_guarded:
         volume_guard.add_permit_volume({}, container)
     annotations = {} if permit is None else {volume_guard.PERMIT_ANNOTATION: permit}

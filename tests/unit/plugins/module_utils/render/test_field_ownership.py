@@ -48,12 +48,13 @@ OPTIONS: Object = {
     **{name: spec.get("default") for name, spec in settings.STATEFULSET_SPEC.items()},
     "image": "ghcr.io/robustmq/robustmq:v0.4.12",
 }
+FACTS = render.TemplateFacts(duties=["volume-guard"])
 OWNS_SELECTOR = {"f:spec": {"f:selector": {}}}
 ENV_X = {"f:env": {'k:{"name":"X"}': {".": {}, "f:name": {}, "f:value": {}}}}
 
 
 def build_statefulset(**options: t.Any) -> Object:
-    statefulset = render.build_statefulset(CLUSTER, {**OPTIONS, **options}, "pc-config", {})
+    statefulset = render.build_statefulset(CLUSTER, {**OPTIONS, **options}, "pc-config", {}, FACTS)
     statefulset["metadata"]["managedFields"] = [
         {"manager": FIELD_MANAGER, "operation": "Apply", "fieldsV1": OWNS_SELECTOR}
     ]
@@ -88,7 +89,7 @@ def in_container(fields: Object) -> Object:
 
 def plan_template_change(current: Object, **options: t.Any) -> tuple[bool, list[str]]:
     """Return whether a deployment with these options changes the pod template, and the leftovers."""
-    facts = render.TemplateFacts(running_spec=get_template(current)["spec"])
+    facts = FACTS._replace(running_spec=get_template(current)["spec"])
     desired = render.build_statefulset(CLUSTER, {**OPTIONS, **options}, "pc-config", {}, facts)
     change, leftovers = convergence.keep_template_unless_change_is_requested(
         CLUSTER.profile, ObjectChange(desired, current, desired), get_template(desired)

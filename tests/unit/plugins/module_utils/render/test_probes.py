@@ -167,7 +167,7 @@ EACH_SECOND = {"readiness": {"initialDelaySeconds": 1, "periodSeconds": 1}}
 # case -> profile, the option that built the existing members, today's option, the expected preset
 CHOICES: dict[str, tuple[str, t.Any, t.Any, str]] = {
     "new": ("v0_4", None, None, "raft"),
-    "with scripts": ("v0_4", "raft", EACH_SECOND, "raft"),
+    "with the agent": ("v0_4", "raft", EACH_SECOND, "raft"),
     "new, with overrides": ("v0_4", None, EACH_SECOND, "quick"),
     "new, with a preset": ("v0_4", None, "tuned", "tuned"),
     "new contract": ("contract", None, None, "tuned"),
@@ -200,17 +200,3 @@ def test_upgrade_with_the_deployed_probe_timing_overrides_leaves_the_pod_templat
     current = {"spec": build_pod_spec({"preset": default, **option})}
     cluster = ClusterSpec("robustmq", "pc", 3, "cluster.local", PROFILES["v0_4"])
     assert render_pod_template(cluster, TemplateOptions(probes=option), current, current["spec"]) == current
-
-
-@pytest.mark.parametrize("image, is_kept", [("robustmq:v0.4.11", True), ("robustmq:v0.4.10", False)])
-def test_readiness_probe_keeps_its_deployed_script_text_until_the_image_changes(image, is_kept):
-    current, desired = (build_pod_spec("raft")["containers"][0] for _index in range(2))
-    current["readinessProbe"]["exec"]["command"][2], current["image"] = "earlier", image
-    probes.keep_script_texts(desired, current)
-    assert ("earlier" in desired["readinessProbe"]["exec"]["command"]) == is_kept
-
-
-def test_probes_equal_the_quick_preset_after_those_that_need_bash_are_removed():
-    spec = build_pod_spec("raft")
-    probes.remove_script_probes(PROFILES["v0_4"], spec["containers"][0])
-    assert spec == build_pod_spec("quick")

@@ -58,7 +58,7 @@ def test_members_run_as_the_configured_user_and_non_root_unless_the_uid_is_zero(
 WARNING_CASES: list[tuple[str, str, dict[str, t.Any], dict[str, t.Any], str]] = [
     ("no warning", "v0_4", {}, {"image": "r/r:v0.4.12"}, ""),
     ("no version", "v0_4", {}, {"image": "r/r@sha256:" + "0" * 64, "probes": "quick"}, "r/r@sha256:"),
-    ("no version, but scripts as probes", "v0_4", {}, {"image": "r/r:edge"}, ""),
+    ("no version, but the agent's probes", "v0_4", {}, {"image": "r/r:edge"}, ""),
     ("no version, but the profile needs none", "contract", {}, {"image": "r/r:edge"}, ""),
     (
         "a table that the server ignores",

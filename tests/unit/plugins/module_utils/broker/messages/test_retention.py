@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.settings import Settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.messages.retention import (
     decide_retention,
@@ -13,7 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.option_spelling import (
     normalize_option,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server import pod_scripts, retention
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import duties, retention
 
 DAY, WEEK = 86400, 604800
 
@@ -23,8 +24,8 @@ def build_broker(*command):
     return Broker({"spec": {"template": {"spec": {"containers": [container]}}}}, None)
 
 
-BROKER_WITH_SCRIPT = build_broker(*pod_scripts.build_words(pod_scripts.MESSAGE_RETENTION, "config", 1, 2))
-BROKER_WITHOUT_SCRIPT = build_broker()
+BROKER_WITH_DUTY = build_broker("agent", Settings([duties.MESSAGE_RETENTION]).format())
+BROKER_WITHOUT_DUTY = build_broker()
 
 
 @pytest.mark.parametrize(
@@ -46,30 +47,30 @@ def test_message_retention_option_without_a_time_unit_or_out_of_range_is_rejecte
 @pytest.mark.parametrize(
     "stored, option, broker, seconds, restarts, deletes",
     [
-        (WEEK, None, BROKER_WITHOUT_SCRIPT, WEEK, False, []),
-        (WEEK, "7d", BROKER_WITHOUT_SCRIPT, WEEK, False, []),
-        (WEEK, "1d", BROKER_WITHOUT_SCRIPT, DAY, True, [True]),
-        (DAY, None, BROKER_WITHOUT_SCRIPT, DAY, True, [True]),
+        (WEEK, None, BROKER_WITHOUT_DUTY, WEEK, False, []),
+        (WEEK, "7d", BROKER_WITHOUT_DUTY, WEEK, False, []),
+        (WEEK, "1d", BROKER_WITHOUT_DUTY, DAY, True, [True]),
+        (DAY, None, BROKER_WITHOUT_DUTY, DAY, True, [True]),
         (WEEK, "1d", None, DAY, False, [True]),
-        (WEEK, "1d", BROKER_WITH_SCRIPT, DAY, False, [True]),
-        (DAY, None, BROKER_WITH_SCRIPT, DAY, False, []),
-        (DAY, "1d", BROKER_WITH_SCRIPT, DAY, False, []),
-        (DAY, "7d", BROKER_WITH_SCRIPT, WEEK, False, [False]),
+        (WEEK, "1d", BROKER_WITH_DUTY, DAY, False, [True]),
+        (DAY, None, BROKER_WITH_DUTY, DAY, False, []),
+        (DAY, "1d", BROKER_WITH_DUTY, DAY, False, []),
+        (DAY, "7d", BROKER_WITH_DUTY, WEEK, False, [False]),
     ],
 )
 def test_message_retention_plan_announces_deletions_and_restarts_only_a_broker_that_cannot_apply_it(
     stored, option, broker, seconds, restarts, deletes
 ):
     plan = decide_retention(stored, option, broker, is_on_broker=True)
-    assert (plan.seconds, plan.needs_script) == (seconds, restarts)
+    assert (plan.seconds, plan.needs_duty) == (seconds, restarts)
     assert ["deletes" in line for line in plan.describe()] == deletes
 
 
 def test_shortening_message_retention_is_rejected_while_topics_are_stored_on_members():
     with pytest.raises(Refused) as caught:
-        decide_retention(WEEK, "1d", BROKER_WITH_SCRIPT, is_on_broker=False)
+        decide_retention(WEEK, "1d", BROKER_WITH_DUTY, is_on_broker=False)
     assert caught.value.reason == "messages_on_members"
-    assert decide_retention(DAY, "1d", BROKER_WITHOUT_SCRIPT, is_on_broker=False) == (DAY, DAY, False)
+    assert decide_retention(DAY, "1d", BROKER_WITHOUT_DUTY, is_on_broker=False) == (DAY, DAY, False)
 
 
 @pytest.mark.parametrize("values", [[], [b"seconds=599;"], [b"seconds=604801;"], [b"\xff"]])

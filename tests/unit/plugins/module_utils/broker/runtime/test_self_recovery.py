@@ -1,42 +1,49 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The broker's probes, and the script that repairs topics."""
+"""The broker's agent and its probes."""
 
 from __future__ import annotations
 
-import itertools
+import copy
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.runtime import self_recovery
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.image_facts import ImageFacts
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import duties
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.command import list_duties
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-FACTS = ImageFacts(PROFILES["v0_4"])
+FACTS, PYTHON = ImageFacts(PROFILES["v0_4"]), "python:3"
 KNOWN_IMAGE, LATER_IMAGE = (f"ghcr.io/robustmq/robustmq:{tag}" for tag in ("v0.4.11", "v0.4.99"))
+UNVERSIONED = ("volume-guard", "full-volume", "message-retention", "broker-probe")
 
 
-@pytest.mark.parametrize(("before", "after"), list(itertools.product((KNOWN_IMAGE, LATER_IMAGE), repeat=2)))
-def test_broker_startup_probe_allows_at_least_an_hour_on_both_known_and_later_releases(before, after):
-    container = {}
-    for image in (before, after):
-        container["image"] = image
-        self_recovery.set_probes(FACTS, container, has_scripts=True)
-    startup = container["startupProbe"]
-    assert "livenessProbe" in container and startup["periodSeconds"] * startup["failureThreshold"] >= 3600
-    assert ("exec" in startup) == (after == KNOWN_IMAGE)
-
-    self_recovery.set_probes(FACTS, container, has_scripts=False)
-    assert "tcpSocket" in container.pop("startupProbe") and container == {"image": after}
+def build_spec(image=KNOWN_IMAGE, **fields):
+    return {"containers": [{"name": "broker", "image": image, "command": ["server"], **fields}]}
 
 
 @pytest.mark.parametrize(
-    ("image", "before", "after"),
+    "image, admits_clients, expected",
     [
-        (KNOWN_IMAGE, ["volume-guard", "lost-writes"], ["volume-guard", "lost-writes", "topic-repair"]),
-        (KNOWN_IMAGE, ["lost-writes", "topic-repair"], ["lost-writes", "topic-repair"]),
-        (KNOWN_IMAGE, [], []),  # the image has no Bash
-        (LATER_IMAGE, ["volume-guard"], ["volume-guard"]),
+        (KNOWN_IMAGE, True, list(duties.BROKER_DUTIES)),
+        (KNOWN_IMAGE, False, ["volume-guard"]),
+        (LATER_IMAGE, True, [each for each in duties.BROKER_DUTIES if each in UNVERSIONED]),
     ],
 )
-def test_topic_repair_is_added_only_for_a_tested_image_and_follows_the_older_scripts(image, before, after):
-    assert list(self_recovery.add_topic_repair(FACTS, image, {name: [] for name in before})) == after
+def test_start_replaces_the_duties_and_probes_of_the_previous_start(image, admits_clients, expected):
+    spec = build_spec()
+    self_recovery.add_agent(FACTS, spec, PYTHON)
+    (container,) = spec["containers"]
+    container["image"] = image
+    self_recovery.add_agent(FACTS, spec, PYTHON, admits_clients)
+    assert list_duties(container) == expected and ("livenessProbe" in container) == admits_clients
+    startup = container["startupProbe"]
+    assert startup["periodSeconds"] * startup["failureThreshold"] >= 3600
+
+
+def test_probe_of_the_user_stays_when_the_agent_is_added_and_removed():
+    spec = build_spec(livenessProbe={"tcpSocket": {"port": 1}})
+    before = copy.deepcopy(spec)
+    self_recovery.add_agent(FACTS, spec, PYTHON)
+    self_recovery.remove_agent(spec)
+    assert spec == before

@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.image_facts import ImageFacts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.trial import rules
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import TrialRecord
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server import pod_scripts
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import duties
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 IMAGE = "mq:next"
@@ -18,25 +18,25 @@ ALL_FAILED = ImageFacts(
 
 
 @pytest.mark.parametrize(
-    ("script", "variable"),
+    ("duty", "variable"),
     [
-        (pod_scripts.LOG_HOLD, "pc_log_hold"),
-        (pod_scripts.ENGINE_ROLE, "pc_messages_on_broker"),
-        (pod_scripts.MEMBER_READY, "pc_probes"),
-        (pod_scripts.MESSAGE_RETENTION, "pc_broker_message_retention"),
-        (pod_scripts.LOAD_SUBSCRIPTIONS, "pc_allow_unknown_version"),
+        (duties.LOG_HOLD, "pc_log_hold"),
+        (duties.ENGINE_ROLE, "pc_messages_on_broker"),
+        (duties.MEMBER_PROBES, "pc_probes"),
+        (duties.MESSAGE_RETENTION, "pc_broker_message_retention"),
+        (duties.SUBSCRIPTIONS, "pc_allow_unknown_version"),
     ],
 )
-def test_allow_unknown_version_waives_a_script_failure_in_the_image_trial_only_if_the_hint_says_so(
-    script, variable
+def test_allow_unknown_version_waives_a_duty_failure_in_the_image_trial_only_if_the_hint_says_so(
+    duty, variable
 ):
-    (error,) = rules.check_protections(ALL_FAILED, IMAGE, [script], allow_unknown_version=False)
+    (error,) = rules.check_protections(ALL_FAILED, IMAGE, [duty], allow_unknown_version=False)
     assert variable in error.hint and "it broke" in str(error)
-    is_allowed = not rules.check_protections(ALL_FAILED, IMAGE, [script], allow_unknown_version=True)
+    is_allowed = not rules.check_protections(ALL_FAILED, IMAGE, [duty], allow_unknown_version=True)
     assert is_allowed == (variable == "pc_allow_unknown_version")
 
 
-def test_image_on_which_all_helper_scripts_failed_is_accepted_if_the_cluster_uses_none_of_them():
+def test_image_on_which_all_duties_failed_is_accepted_if_the_cluster_uses_none_of_them():
     assert not rules.check_protections(ALL_FAILED, IMAGE, [], allow_unknown_version=False)
 
 

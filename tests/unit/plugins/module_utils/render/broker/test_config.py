@@ -94,7 +94,7 @@ def test_broker_trial_pod_is_network_isolated_and_has_no_label_env_volume_or_pas
         "spec": {"containers": [container], "volumes": [{"name": "live"}]},
     }
     statefulset = {"metadata": {"name": "pc", "namespace": "mq"}, "spec": {"template": template}}
-    pod = trial.build_pod(statefulset, CLUSTER.profile, Broker(statefulset, None), has_bash=True)
+    pod = trial.build_pod(statefulset, CLUSTER.profile, Broker(statefulset, None), "python:3")
     pod["metadata"]["uid"] = "1"
     tables = toml.parse(render_config())
     tables["admin"] = {"password": "live", "jwt_secret": "live"}

@@ -1,37 +1,37 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs a test cluster with the pod scripts, and checks the effect of each script."""
+"""Runs a test cluster with the agent, and checks the effect of its duties."""
 
 from __future__ import annotations
 
+import json
 import re
 import secrets
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 
+from ...agent.settings import ALIVE_PATH, METRICS_PATH, PORT, READY_PATH, STARTED_PATH, STATUS_PATH, Settings
 from ...base.aliases import Object
 from ...base.errors import Unreachable
 from ...cluster.broker_names import BROKER_ID
-from ...server import calls, engine_role, log_hold, protocol, retention, shards
-from ...server.listeners import list_cache_script_arguments
-from ...server.metrics import RaftGroupView
-from ...server.pod_scripts import (
-    BROKER_ALIVE,
+from ...render.probes import build_agent_handler
+from ...server import calls, engine_role, protocol, retention, shards
+from ...server.broker_volume import START_KEY
+from ...server.duties import (
+    BROKER_DUTIES,
+    BROKER_PROBE,
     ENGINE_ROLE,
-    LOAD_SUBSCRIPTIONS,
     LOG_HOLD,
     LOST_WRITES,
-    MEMBER_ALIVE,
-    MEMBER_READY,
+    MEMBER_DUTIES,
+    MEMBER_PROBES,
     MESSAGE_RETENTION,
-    SHELL,
-    START_KEY,
+    SUBSCRIPTIONS,
     TOPIC_REPAIR,
     VOLUME_GUARD,
-    build_probe,
-    build_words,
 )
-from ...server.profiles import Profile
+from ...server.metrics import RaftGroupView
 from ...server.protocol import GrpcCall
 from ...server.shard_calls import read_all_shards
 from . import samples
@@ -51,33 +51,30 @@ class BrokerBlocked(CheckFailed):
     """The members have started, and the broker has not."""
 
 
-def find_failures(
-    servers: Servers, image: str, other_name: str, scripts: t.Collection[str]
-) -> dict[str, str]:
-    """Return what went wrong with each of these scripts that has no effect.
+def find_failures(servers: Servers, image: str, other_name: str, duties: t.Collection[str]) -> dict[str, str]:
+    """Return what went wrong with each of these duties that has no effect.
 
     :param other_name: another name of the same image, with which the servers are restarted.
-    :raises CheckFailed: the cluster does not serve clients with these scripts.
+    :raises CheckFailed: the cluster does not serve clients with these duties.
     """
     failures, profile = {}, servers.profile
 
-    def check(script: str, test: t.Callable[[], object]) -> bool:
+    def check(duty: str, test: t.Callable[[], object]) -> bool:
         try:
-            if script in scripts:
+            if duty in duties:
                 test()
         except CheckFailed as error:
-            failures[script] = str(error)
-        return script in scripts and script not in failures
+            failures[duty] = str(error)
+        return duty in duties and duty not in failures
 
     for member_id in MEMBER_IDS:
-        servers.add(member_id, image, _build_member_fields(profile, member_id, scripts))
+        _add_server(servers, member_id, image, duties)
         servers.wait_until_started(member_id)
-    servers.add(BROKER_ID, image, _build_broker_fields(profile, scripts) if scripts else {})
+    _add_server(servers, BROKER_ID, image, duties)
     _wait_for_broker(servers)
     sample = samples.store(servers)
-    check(MEMBER_READY, lambda: _check_probe(servers, ABSENT))
-    check(MEMBER_ALIVE, lambda: _check_probe(servers, FOLLOWER))
-    check(BROKER_ALIVE, lambda: _check_probe(servers, BROKER_ID))
+    check(MEMBER_PROBES, lambda: _check_member_probes(servers))
+    check(BROKER_PROBE, lambda: _check_probe(servers, BROKER_ID, ALIVE_PATH))
     check(LOG_HOLD, lambda: _check_log_hold(servers))
 
     _write(servers, engine_role.build_key_request(profile, is_on_broker=True))
@@ -86,53 +83,31 @@ def find_failures(
     servers.switch_image(other_name, *servers.pods)
     servers.wait_until_started(*servers.member_ids)
     _wait_for_broker(servers)
-    if not check(LOAD_SUBSCRIPTIONS, lambda: _check_subscriptions(servers, sample)):
+    if not check(SUBSCRIPTIONS, lambda: _check_subscriptions(servers, sample)):
         samples.check_messages(servers, sample)
     check(LOST_WRITES, lambda: _check_offset_moved(servers, skipping))
     check(ENGINE_ROLE, lambda: _check_placement(servers))
     check(MESSAGE_RETENTION, lambda: _check_retention(servers))
     check(TOPIC_REPAIR, lambda: _check_topic_repair(servers))
-    return failures
+    return _read_problems(servers) | failures
 
 
-def _build_member_fields(profile: Profile, member_id: int, scripts: t.Collection[str]) -> Object:
-    """Return a member's command. Each follower runs one probe script as its readiness probe."""
-    if not scripts:
-        return {}
-    arguments = profile.data_dir, profile.grpc_port
-    hold = log_hold.build_command_prefix(*arguments) if LOG_HOLD in scripts else []
-    fields: Object = {
-        "command": [*hold, *build_words(ENGINE_ROLE, profile.grpc_port), *profile.build_command()]
+def _add_server(servers: Servers, node_id: int, image: str, duties: t.Collection[str]) -> None:
+    """Start a server with those of the duties that are for its role."""
+    profile = servers.profile
+    names = [name for name in (BROKER_DUTIES if node_id == BROKER_ID else MEMBER_DUTIES) if name in duties]
+    options: dict[str, Object] = {
+        VOLUME_GUARD: {"permit_file": f"{profile.config_dir}/{profile.logger_config_file}"},  # any content
+        TOPIC_REPAIR: {"wait_seconds": REPAIR_SECONDS},
     }
-    if member_id == FOLLOWER:
-        fields["readinessProbe"] = build_probe(MEMBER_ALIVE, *arguments) | PROBE_TIMING | {"periodSeconds": 5}
-    if member_id == ABSENT:  # the script creates its file only if it has understood the raft status
-        command = [
-            SHELL,
-            "-c",
-            '"$@" && stat /dev/shm/member-ready.*',
-            "-",
-            *build_words(MEMBER_READY, *arguments),
-        ]
-        fields["readinessProbe"] = {"exec": {"command": command}} | PROBE_TIMING | {"periodSeconds": 5}
-    return fields
+    fields = {"startupProbe": build_agent_handler(STARTED_PATH) | PROBE_TIMING}
+    servers.add(node_id, image, fields if node_id == BROKER_ID else {}, Settings(names, options=options))
 
 
-def _build_broker_fields(profile: Profile, scripts: t.Collection[str]) -> Object:
-    arguments = list_cache_script_arguments(profile)
-    guard = build_words(VOLUME_GUARD, profile.data_dir, SHELL)  # any file with content is a permit
-    lost_writes = build_words(LOST_WRITES, *arguments, profile.data_dir) if LOST_WRITES in scripts else []
-    return {
-        "command": [
-            *guard,
-            *build_words(MESSAGE_RETENTION, *arguments),
-            *lost_writes,
-            *build_words(TOPIC_REPAIR, *arguments, profile.http_port, REPAIR_SECONDS),
-            *profile.build_command(),
-        ],
-        "startupProbe": build_probe(LOAD_SUBSCRIPTIONS, *arguments) | PROBE_TIMING,
-        "readinessProbe": build_probe(BROKER_ALIVE, profile.grpc_port) | PROBE_TIMING | {"periodSeconds": 5},
-    }
+def _ask_agent(servers: Servers, node_id: int, path: str) -> bytes | None:
+    """Return the body of the agent's reply; None if the reply reports a failure."""
+    reply = servers.kube.proxy(servers.namespace, servers.get_pod_name(node_id), PORT, path)
+    return reply.body if reply.status == 200 else None
 
 
 def _write(servers: Servers, call: GrpcCall, count: int = 1) -> None:
@@ -143,8 +118,32 @@ def _write(servers: Servers, call: GrpcCall, count: int = 1) -> None:
     servers.expect(f"the members did not accept the call {call.path.rpartition('/')[2]}", write_all)
 
 
-def _check_probe(servers: Servers, node_id: int) -> None:
-    servers.expect("the probe failed on a healthy server", lambda: servers.get_status(node_id).get("ready"))
+def _check_probe(servers: Servers, node_id: int, path: str) -> None:
+    servers.expect(
+        "the probe failed on a healthy server", lambda: _ask_agent(servers, node_id, path) is not None
+    )
+
+
+def _check_member_probes(servers: Servers) -> None:
+    """Check both probes. The readiness probe also passes if it cannot compare the member with its peers."""
+
+    def has_caught_up() -> bool:
+        is_ready = _ask_agent(servers, FOLLOWER, READY_PATH) is not None
+        return is_ready and b'event="caught_up"' in (_ask_agent(servers, FOLLOWER, METRICS_PATH) or b"")
+
+    servers.expect("the probe did not recognize a member that had caught up", has_caught_up)
+    _check_probe(servers, FOLLOWER, ALIVE_PATH)
+
+
+def _read_problems(servers: Servers) -> dict[str, str]:
+    """Return the problem of each duty that an agent reports as not working."""
+    problems: dict[str, str] = {}
+    for node_id in servers.pods:
+        body = servers.expect("the agent did not answer", partial(_ask_agent, servers, node_id, STATUS_PATH))
+        problems |= {
+            name: f"the agent reported: {text}" for name, text in json.loads(body)["duties"].items() if text
+        }
+    return problems
 
 
 def _check_log_hold(servers: Servers) -> None:
@@ -227,7 +226,7 @@ def _check_placement(servers: Servers) -> None:
         return {shard.leader for shard in listed if shard.topic == topic} == {BROKER_ID}
 
     servers.expect("restarted members got new topics", is_new_topic_on_broker)
-    # The topics of retained messages and wills are created in this way, and only with this script.
+    # The topics of retained messages and wills are created in this way, and only with this duty.
     _write(servers, retention.build_permanent_topic_request("$trial", "trial", int(servers.kube.now())))
 
 
