@@ -24,10 +24,10 @@ import typing as t
 from testbed import topology
 from testbed.switches import dns_cache
 from tests.bench import clients, deploy, long_run, long_run_events
+from tests.bench.agent_cost import measure_cost
 from tests.bench.device_report import report_devices
 from tests.bench.outages import DELIVERY_TIMEOUT_SECONDS
 from tests.bench.report import check_at_most, check_strictly, report_result
-from tests.bench.script_cost import measure_cost
 from tests.bench.unattended_events import DETACH_SECONDS, EVENTS, MOMENTS, POD_LABEL, POWER_CUTS, SHORT_EVENTS
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.playbooks import releases
@@ -41,7 +41,7 @@ from tools.environment import ROOT
 
 PARTS = ("cost", *EVENTS, "random")
 SENSOR_COUNT = 40
-MAX_RESUME_SECONDS, MAX_CORE_PERCENT, MAX_MEBIBYTES = 5, 5, 20
+MAX_RESUME_SECONDS, MAX_CORE_PERCENT, MAX_MEBIBYTES = 5, 5, 30
 
 LOSS_TIMEOUT_SECONDS = 60  # where a loss is expected, because lost messages never arrive
 
@@ -121,7 +121,7 @@ def run_part(
     if part == "cost":
         for pod in (f"{NAME}-2", POD):
             percent, size = measure_cost(cluster, pod)
-            text = f"probes and scripts of {pod}: {percent:.1f}% of a core, at most {size:.1f} MiB"
+            text = f"agent and probes of {pod}: {percent:.1f}% of a core, at most {size:.1f} MiB"
             yield report_result(
                 text, check_at_most(percent, MAX_CORE_PERCENT), check_at_most(size, MAX_MEBIBYTES)
             )

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measures what a pod's probes and scripts cost: everything in its container except the server."""
+"""Measures what a pod's agent and probes cost: everything in its container except the server."""
 
 from __future__ import annotations
 
@@ -26,14 +26,16 @@ class Cost(t.NamedTuple):
 
 
 def measure_cost(cluster: Cluster, pod: str) -> Cost:
-    """Return the cost in one pod. It includes the container runtime's shim, which starts the probes."""
+    """Return the cost in one pod. It includes the container runtime's shim, which starts any exec probe."""
     server = pathlib.Path(f"/proc/{find_server_pid_in_pod(cluster, pod)}")
-    shim = pathlib.Path("/proc", _read_stat(server)[1])
     namespace = (server / "ns/pid").readlink()
+    first = shim = server
+    while (shim / "ns/pid").readlink() == namespace:
+        first, shim = shim, pathlib.Path("/proc", _read_stat(shim)[1])
 
     def read_ticks() -> int:
         """Add up the processes' own times and those of their ended children."""
-        stats = [_read_stat(each) for each in (shim, *_list_descendants(server))]
+        stats = [_read_stat(each) for each in (shim, first, *_list_descendants(first)) if each != server]
         return sum(int(ticks) for stat in stats for ticks in stat[11:15])
 
     def read_kibibytes(process: pathlib.Path) -> int:
