@@ -33,6 +33,7 @@ sections:
       - connection
       - broker
       - device_users
+      - sessions
       - shared_subscriptions
       - broker_changes
       - listeners
