@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import re
+import signal
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -13,6 +14,7 @@ import pytest
 
 from tests.integration.broker.support import run_status, wait_for_payloads
 from tests.integration.support.cluster import kubectl
+from tests.integration.support.members import unplanned
 from tests.real.support import script_stress
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.mqtt import SUCCESS, Connection
@@ -20,7 +22,7 @@ from tests.real.support.raw_mqtt import RawClient
 
 pytestmark = pytest.mark.long
 
-STORM_SECONDS = 30
+STORM_SECONDS, REPAIR_SECONDS = 30, 10
 
 
 @pytest.fixture(scope="module")
@@ -29,32 +31,51 @@ def broker(members):
     return ManagedBroker.deploy(members)
 
 
-def test_every_topic_that_a_last_will_has_created_works_after_two_minutes(cluster, broker, row):
-    topics = [f"state/{number}" for number in range(200)]  # 1 in 30 needs a correction in the broker
-    address, login = broker.address, broker.superuser
-    for topic in topics:
-        Connection(address, login, will=(topic, "gone")).close()
-        time.sleep(0.1)
-    deadline = time.monotonic() + 120
-    time.sleep(10)
-    with broker.connect() as client:
-        refused = [topic for topic in topics if client.publish(topic, "early") != SUCCESS]
-    assert refused, "RobustMQ has fixed this defect"
-    (warning,) = [each for each in run_status(cluster)["concerns"] if each["code"] == "topic_unusable"]
-    assert set(re.findall(r"state/\d+", warning["message"])) & set(refused)
-
-    time.sleep(max(0, deadline - time.monotonic()))
-    with broker.connect() as client:
-        assert [topic for topic in topics if client.publish(topic, "late") != SUCCESS] == []
+def test_every_topic_that_a_last_will_has_created_soon_works_and_keeps_its_messages_in_a_crash(
+    cluster, broker, row
+):
+    topics = [f"state/{number}" for number in range(200)]  # 1 in 15 needs a correction in the broker
+    address, login, accepted = broker.address, broker.superuser, []
+    with broker.connect("away", keep_session=True) as client:
         client.subscribe("state/+")
-        kept = [(topic, "early") for topic in topics if topic not in refused]
-        wait_for_payloads(client, kept + [(topic, "late") for topic in topics])
-    assert "topic_unusable" not in run_status(cluster)["codes"]
+
+    def publish(client, payload, names):
+        refused = [topic for topic in names if client.publish(topic, payload) != SUCCESS]
+        accepted.extend((topic, payload) for topic in names if topic not in refused)
+        return refused
+
+    with broker.connect() as client:
+        early_refusals = 0
+        for number, topic in enumerate(topics):
+            Connection(address, login, will=(topic, "gone")).close()
+            time.sleep(0.1)
+            early_refusals += len(publish(client, "1", topics[number - 3 : max(0, number - 2)]))
+        assert early_refusals, "RobustMQ has fixed this defect"
+        time.sleep(REPAIR_SECONDS)
+        assert publish(client, "2", topics) == []
+    assert not {"topic_unusable", "duty_failed"} & set(run_status(cluster)["codes"])
     log = kubectl("logs", POD, "-n", cluster.namespace)
+
+    with unplanned.expect_restart(cluster, POD):
+        unplanned.send_signal(cluster, POD, signal.SIGKILL)
+    with broker.connect() as client:
+        assert publish(client, "3", topics) == []
+    with broker.connect("away", resume=True) as client:
+        wait_for_payloads(client, accepted)
+    for topic in topics:
+        payloads = dict.fromkeys(each.payload for each in client.received if each.topic == topic)
+        payloads.pop("gone", None)
+        assert list(payloads) == sorted(payloads), topic
+
     repairs = re.findall(r"created (\d+) shard\(s\), and corrected (\d+)", log)
     created, corrected = (sum(map(int, counts)) for counts in zip(*repairs))
-    row("topics that refused messages", f"{len(refused)} of {len(topics)}, and none after two minutes")
+    read_too = re.findall(r"corrected (\d+)", kubectl("logs", POD, "-n", cluster.namespace))
+    row(
+        "topics that refused messages",
+        f"{early_refusals} of {len(topics)}, and none after {REPAIR_SECONDS} s",
+    )
     row("repairs", f"{created} shards created, {corrected} topics corrected in the broker")
+    row("topics with messages in a loser's shard after the crash", str(sum(map(int, read_too))))
 
 
 def test_syncing_continues_in_a_reconnect_storm_and_status_reports_failing_syncs(broker, row):

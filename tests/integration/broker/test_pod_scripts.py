@@ -47,8 +47,8 @@ def wait_for_repair(members, broker):
 def test_broker_pod_repairs_a_topic_without_a_shard_while_a_member_is_down_and_keeps_all_messages(members):
     broker = deploy_with_messages(members)
     shards = {shard.name for shard in Messages(members).list_shards()}
-    break_topic(members, broker)
     with unplanned.keep_members_dead(members, 3):
+        create_topic_without_shard(read_member_ip(members, members.wait_for_leaders()["data_0"]), TOPIC)
         wait_for_repair(members, broker)
     members.wait_until_healthy()
     assert shards < {shard.name for shard in Messages(members).list_shards()}

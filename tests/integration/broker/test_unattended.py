@@ -62,11 +62,11 @@ def test_member_probes_report_each_fault_and_restart_the_member_only_if_a_restar
         wait_for_readiness(members, THIRD, False)
         time.sleep(15)
         assert read_container(members, THIRD)["restartCount"] == 0, "a restart frees no space"
-    wait_for_probe_message(members, THIRD, "Liveness probe failed: raft_stopped")
+    wait_for_probe_message(members, THIRD, "liveness probe fails: raft_stopped")
 
     with expect_restart(members, THIRD):
         unplanned.send_signal(members, THIRD, signal.SIGSTOP)
-    wait_for_probe_message(members, THIRD, "Liveness probe failed: no_answer")
+    wait_for_probe_message(members, THIRD, "liveness probe fails: no_answer")
     assert [read_container(members, pod)["restartCount"] for pod in MEMBERS] == [0, 0, 2]
 
 
@@ -100,7 +100,7 @@ def test_restarted_broker_keeps_its_sessions_with_one_member_down_and_with_20000
         expect_restart(members, POD),
     ):
         unplanned.send_signal(members, POD, signal.SIGSTOP)
-    wait_for_probe_message(members, POD, "Liveness probe failed: no_answer")
+    wait_for_probe_message(members, POD, "liveness probe fails: no_answer")
 
     members.wait_until_healthy()
     with concurrent.futures.ThreadPoolExecutor(4) as pool:

@@ -18,7 +18,6 @@ from tests.integration.support.members import faults
 from tests.integration.support.members.member_processes import (
     find_data_dir,
     find_server_pid,
-    list_pod_pids,
     wait_for_server_pid,
 )
 
@@ -93,30 +92,21 @@ def test_log_hold_ends_on_a_full_disk_and_does_not_block_a_snapshot_transfer(mem
 
 
 @pytest.mark.long
-def test_server_with_the_log_hold_exits_in_time_and_survives_a_killed_log_hold_script(members):
+def test_server_with_the_log_hold_exits_in_time_and_survives_the_loss_of_its_fifos(members):
     members.play_successfully("deploy", pc_log_hold=True)
     check_server_exits_within_its_grace_period_and_idle_groups_still_work(members)
     check_a_member_outlives_its_log_hold(members)
 
 
 def check_a_member_outlives_its_log_hold(members):
-    write_entries(members)
-
-    def list_script_pids():
-        def is_script(pid):
-            try:
-                return b"\0log-hold\0" in pathlib.Path(f"/proc/{pid}/cmdline").read_bytes()
-            except OSError:  # the process has ended
-                return False
-
-        return sorted(filter(is_script, list_pod_pids(members, f"{NAME}-1")))
-
-    os.kill(list_script_pids()[2], signal.SIGKILL)  # the worker, which its parent starts again
+    with faults.suspend_members(members, 3):
+        write_entries(members, count=200)  # a build now waits
+        for file in pathlib.Path(f"/proc/{find_server_pid(members, 1)}/root/dev/shm").glob("log-hold.*"):
+            file.unlink(missing_ok=True)
+        wait_until(lambda: "off for raft group metadata_0" in read_hold_log(members))
+    members.wait_until_healthy()
     purged = read_purged_index(members)
     write_until(members, lambda: read_purged_index(members) > purged)
-    for pid in list_script_pids()[:3]:
-        os.kill(pid, signal.SIGKILL)
-    write_entries(members)
     assert_members_complete(members)
     assert members.probe_health()["members"][0]["restarts"] == 0
 
@@ -140,14 +130,18 @@ def check_server_exits_within_its_grace_period_and_idle_groups_still_work(member
 
 @pytest.mark.long
 @pytest.mark.parametrize(
-    "default, limit, cause", [("200000", "2000", "has 2000 entries"), ("86400", "10", "lasted 10 seconds")]
+    "limit, cause", [({"max_entries": 2000}, "has 2000 entries"), ({"max_seconds": 10}, "lasted 10 seconds")]
 )
 def test_raft_log_purging_resumes_at_the_log_hold_limit_and_health_reports_the_missing_records(
-    members, default, limit, cause
+    members, limit, cause
 ):
     members.play_successfully("deploy", pc_log_hold=True)
-    index = members.list_member_pods()[0]["spec"]["containers"][0]["command"].index(default)
-    patch = [{"op": "replace", "path": f"/spec/template/spec/containers/0/command/{index}", "value": limit}]
+    command = members.list_member_pods()[0]["spec"]["containers"][0]["command"]
+    index = next(index for index, word in enumerate(command) if word.startswith('{"'))
+    settings = json.dumps(json.loads(command[index]) | {"options": {"log-hold": limit}})
+    patch = [
+        {"op": "replace", "path": f"/spec/template/spec/containers/0/command/{index}", "value": settings}
+    ]
     statefulset = ("statefulset", NAME, "-n", members.namespace)
     kubectl("patch", *statefulset, "--type=json", "-p", json.dumps(patch))
     kubectl("rollout", "status", *statefulset, "--timeout=180s")

@@ -61,8 +61,8 @@ def measure_restart_of_frozen_server(broker: Broker, is_full: bool) -> float:
     :param is_full: the clients use all of the server's files. Until it freezes, it must keep serving them.
     """
     cluster, server = broker.cluster, find_process(broker)
-    script = pathlib.Path("/proc", (server / "stat").read_text().rpartition(")")[2].split()[1])
-    set_file_limit(script, f"{CONTAINERD_SOFT_LIMIT}:")
+    agent = pathlib.Path("/proc", (server / "stat").read_text().rpartition(")")[2].split()[1])
+    set_file_limit(agent, f"{CONTAINERD_SOFT_LIMIT}:")
     with connect_many_clients(broker) as clients, unplanned.expect_restart(cluster, POD):
         restarts = unplanned.read_container(cluster, POD)["restartCount"]
         if is_full:

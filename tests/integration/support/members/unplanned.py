@@ -109,11 +109,11 @@ def cut_power(cluster: Cluster, pod: str) -> t.Iterator[float]:
 
 
 def wait_for_probe_message(cluster: Cluster, pod: str, text: str) -> None:
-    """Wait for an Event in which one of the pod's probes has failed with this text."""
-    selector = f"--field-selector=involvedObject.name={pod},reason=Unhealthy"
+    """Wait until the agent of the pod's container, or of its previous one, has logged a probe's objection."""
+    logs = ("logs", pod, "-n", cluster.namespace)
     wait_until(
-        lambda: kubectl("get", "events", selector, "-n", cluster.namespace),
-        lambda events: text in events,
+        lambda: kubectl(*logs, check=False) + kubectl(*logs, "--previous", check=False),
+        lambda log: text in log,
         90,
         pause=1,
     )
