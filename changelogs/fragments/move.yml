@@ -6,6 +6,14 @@ breaking_changes:
     If a play runs a role on another cluster or with other settings than its ``pc_`` variables describe, set the role's own variables there.
 minor_changes:
   - The manual has a complete ``site.yml``, on the page "Use the roles in your own play".
+  - >-
+    hibernate - ``pc_move=true`` prepares a move to another Kubernetes cluster. It stops the broker before the last backup, and no playbook starts that broker
+    again until ``wake`` is confirmed.
+  - >-
+    restore - brings back the StorageClass that ``deploy`` created, the name of the broker's TLS Secret, and hard spread constraints that the nodes can satisfy.
+  - backup - after a restore of the newest backup, or after a move, retention covers the earlier backups too.
+  - restore, drill - if the repository has only other clusters' backups, the error names those clusters.
+  - destroy - ``pc_purge=true`` also deletes the volumes, the schedules, the alerts and the Secrets. Without it, the summary names every Secret that stays.
 bugfixes:
   - storage, config - the summary no longer advises connecting brokers before any member exists.
   - restore, drill - a Longhorn backup (``bak://``) no longer counts as lost when the nodes of its volumes are gone.

@@ -556,7 +556,8 @@ job_templates:
               replace_password replaces the server's published MQTT password. move_topics deletes the topics on the members whose messages may be lost.
               add_probes restarts the broker only if it lacks its probes. The default is deploy.
             choices: [deploy, restart, replace_password, remove, move_topics, add_probes]
-          - <<: *text
+          - &tls_secret
+            <<: *text
             variable: pc_broker_tls_secret
             question_name: TLS Secret (pc_broker_tls_secret)
             question_description: Empty keeps the current certificate.
@@ -586,6 +587,7 @@ job_templates:
           - *name
           - *profile
           - {<<: *flag, variable: pc_backup_first, question_name: Back up first (pc_backup_first), question_description: The default is true.}
+          - {<<: *flag, variable: pc_move, question_name: Move to another Kubernetes cluster (pc_move), question_description: The default is false.}
           - *method
           - *repository
           - *stable
@@ -931,6 +933,7 @@ job_templates:
             variable: pc_restore_storage_class
             question_name: Other StorageClass (pc_restore_storage_class)
             question_description: Empty keeps the class.
+          - {<<: *tls_secret, question_description: Needed only to restore an unsigned backup's certificate under its own name.}
           - <<: *flag
             variable: pc_accept_unsigned
             question_name: Accept an unverified signature (pc_accept_unsigned)
@@ -1016,6 +1019,7 @@ job_templates:
             question_name: Confirm the cluster's name (pc_confirm)
             question_description: Required to delete the cluster.
           - {<<: *flag, variable: pc_destroy_claims, question_name: Also delete the PVCs (pc_destroy_claims), question_description: The default is false.}
+          - {<<: *flag, variable: pc_purge, question_name: Also delete the volumes and Secrets (pc_purge), question_description: The default is false.}
     natural_key: *destroy
 workflow_job_templates:
   - name: placement-center upgrade with canary and drill

@@ -68,6 +68,7 @@ sections:
       - drill
       - schedule
       - restore
+      - move
       - replace_member
       - recover
       - fence

@@ -159,6 +159,7 @@ destroy_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.gi
 destroy_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
 destroy_confirm: "{{ pc_confirm | default('') | robustmq.placement_center.given }}"
 destroy_claims: "{{ pc_destroy_claims | default('') | robustmq.placement_center.given(false) }}"
+destroy_purge: "{{ pc_purge | default('') | robustmq.placement_center.given(false) }}"
 
 drain_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 drain_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
@@ -254,6 +255,7 @@ hibernate_step_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_c
 hibernate_wait_patience: "{{ pc_wait_patience | default('') | robustmq.placement_center.given(omit) }}"
 hibernate_max_lag: "{{ pc_max_lag | default('') | robustmq.placement_center.given(omit) }}"
 hibernate_backup: "{{ pc_backup_first | default('') | robustmq.placement_center.given(true) }}"
+hibernate_move: "{{ pc_move | default('') | robustmq.placement_center.given(false) }}"
 hibernate_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | string | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
 
 history_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
@@ -371,6 +373,7 @@ restore_confirm_name: "{{ pc_confirm | default('') | robustmq.placement_center.g
 restore_stable_seconds: "{{ pc_stable_seconds | default('') | robustmq.placement_center.given(omit) }}"
 restore_step_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_center.given(900) }}"
 restore_max_lag: "{{ pc_max_lag | default('') | robustmq.placement_center.given(omit) }}"
+restore_tls_secret: "{{ pc_broker_tls_secret | default('') | robustmq.placement_center.given(omit) }}"
 restore_ordinal: "{{ pc_ordinal | default('') | robustmq.placement_center.given(omit) }}"
 restore_signing_key_file: >-
   {{ [pc_shared_here, pc_backup_signing_key_file | string | expanduser] | path_join if pc_backup_signing_key_file | default('')

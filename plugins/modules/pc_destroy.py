@@ -47,6 +47,13 @@ options:
     description: Whether to also delete the members' PVCs.
     type: bool
     default: false
+  purge:
+    description: Whether to also delete the Secrets that the collection has created for the cluster and its
+      broker. The backup signing key stays while the cluster has backups. The summary lists the retained
+      volumes as due for deletion, which the role C(destroy) then does with C(pc_backup).
+    type: bool
+    default: false
+    version_added: "0.7.0"
   wait_timeout:
     description: Seconds to wait for the member pods to be deleted.
     type: int
@@ -80,8 +87,8 @@ kept:
   returned: always
   sample: [{"claim": "data-placement-center-0", "volume": "pvc-1b4e"}]
 kept_secrets:
-  description: Secrets with the admin API credentials that were created for the cluster and are kept. A later
-    deployment reuses them.
+  description: Secrets that were created for the cluster and its broker, and are kept. A later deployment
+    reuses them.
   type: list
   elements: str
   returned: success
@@ -112,6 +119,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 SPEC: dict[str, t.Any] = {
     "confirm": {"type": "str", "required": True},
     "delete_claims": {"type": "bool", "default": False},
+    "purge": {"type": "bool", "default": False},
     "wait_timeout": {"type": "int", "default": 180},
 }
 

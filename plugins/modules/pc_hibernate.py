@@ -29,16 +29,24 @@ extends_documentation_fragment:
   - robustmq.placement_center.attributes
 options:
   state:
-    description: V(asleep) stops all members. V(awake) starts them again.
+    description: V(asleep) stops all members. V(awake) starts them again. V(moving) stops only the managed
+      broker, before the last backup of a move to another Kubernetes cluster. No module starts that broker
+      again until V(awake) is confirmed.
     type: str
-    choices: [asleep, awake]
+    choices: [asleep, awake, moving]
     default: asleep
   confirm:
     description: The cluster's name, as confirmation for waking the members on volumes that another tool
-      has restored.
+      has restored, or for cancelling a move.
     type: str
     default: ""
     version_added: "0.3.0"
+  last_backup:
+    description: With O(state=asleep), the ID of the backup that was taken after O(state=moving). The members
+      stop only if that backup has every volume with messages.
+    type: str
+    default: ""
+    version_added: "0.7.0"
 """
 
 EXAMPLES = r"""
@@ -76,6 +84,11 @@ reason:
   description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
+last_backup:
+  description: The ID of the backup to restore in the other Kubernetes cluster. Empty if there is no move.
+  type: str
+  returned: success, with O(state=asleep)
+  version_added: "0.7.0"
 served:
   description: Whether the cluster was still awake when the task started. If it was, a backup was still
     possible.
@@ -96,7 +109,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 
 SPEC: dict[str, t.Any] = {
     "confirm": {"type": "str", "default": ""},
-    "state": {"type": "str", "choices": ["asleep", "awake"], "default": "asleep"},
+    "state": {"type": "str", "choices": ["asleep", "awake", "moving"], "default": "asleep"},
+    "last_backup": {"type": "str", "default": ""},
     **WAIT_SPEC,
     **LABELS_SPEC,
 }

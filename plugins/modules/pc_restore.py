@@ -127,6 +127,12 @@ options:
     type: str
     default: ""
     version_added: "0.3.0"
+  tls_secret:
+    description: The name of the broker's TLS Secret. If that Secret is lost, a signed backup's certificate
+      returns under the name that it had. An unsigned backup's does so only if this option has that name.
+    type: str
+    default: ""
+    version_added: "0.7.0"
   ordinal:
     description: For a backup that was taken while the members' records differed, the member whose records all
       members get. The plan names the default. Any other backup ignores this option.
@@ -241,6 +247,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 
 SPEC: dict[str, t.Any] = {
     "storage_class": {"type": "str", "default": ""},
+    "tls_secret": {"type": "str", "default": "", "no_log": False},
     "ordinal": {"type": "int"},
     "backup_id": {"type": "str", "default": ""},
     "confirm_name": {"type": "str", "default": ""},

@@ -71,8 +71,8 @@ def test_restore_into_a_new_kubernetes_cluster_recovers_messages_on_another_stor
     subprocess.run(["cp", "-a", tmp_path / "bucket", find_volume_mount(members, "s3")], check=True)
     s3.reread_files()
 
-    failure = run_restore(members, backup_id, pc_restore_clone=True, **settings).failure()
-    assert failure["reason"] == "class_missing" and "pc_restore_storage_class" in failure["hint"]
+    plan = run_restore(members, backup_id, confirm=False, pc_restore_clone=True, **settings)
+    assert plan.exit_code == 0 and "StorageClass/ssd" in plan.output, plan.output
     restore(members, backup_id, pc_restore_clone=True, pc_restore_storage_class="fast", **settings)
     assert read_data_pvcs(members, "storageClassName") == ["fast"] * 4
     assert_messages_kept(ManagedBroker(members))

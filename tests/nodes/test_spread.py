@@ -50,6 +50,7 @@ def test_restore_after_a_total_loss_spreads_the_volumes_across_three_zones_again
     run = restore_runs.run_restore(cluster, backup_id)
     assert run.exit_code == 0, run.output
     assert "voters_together" not in run_status(cluster)
+    assert read_spread_constraints(cluster) == {"hostname": "DoNotSchedule", "zone": "ScheduleAnyway"}
 
 
 def test_replace_member_with_a_copy_on_several_nodes_keeps_every_member_on_its_node(

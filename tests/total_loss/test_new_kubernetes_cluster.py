@@ -14,6 +14,7 @@ from tests.integration.broker.support import create_storage_class
 from tests.integration.support.access.leak_watch import LeakWatch
 from tests.integration.support.cluster import Cluster, connect_to_api_server, kubectl
 from tests.integration.support.playbooks.backup_runs import PASSWORD
+from tests.integration.support.playbooks.move import Move
 from tests.integration.support.playbooks.runbook import EXAMPLE_REPOSITORY, Runbook
 from tests.integration.support.playbooks.total_loss import OfflineDevice, Repository
 from tests.integration.support.services.s3 import ACCESS_KEY, S3, SECRET_KEY
@@ -64,3 +65,22 @@ def test_device_with_the_old_certificate_and_password_gets_its_messages_in_a_new
     members.remove()
     s3.cluster.remove()
     kubectl("delete", "storageclass", CLASS_NAME)
+
+
+def test_move_under_load_to_a_new_kubernetes_cluster_loses_no_message_and_no_setting(tmp_path):
+    server, s3 = start_new_kubernetes_cluster()
+    move = Move(RealCluster.for_server(server, "robustmq"), s3, tmp_path)
+    move.play_successfully("site.yml")
+    move.leave()
+    shutil.copytree(Repository(s3, tmp_path).path, tmp_path / "bucket")
+
+    _server, s3 = start_new_kubernetes_cluster()
+    shutil.copytree(tmp_path / "bucket", Repository(s3, tmp_path).path)
+    s3.reread_files()
+    move.copy_secrets()
+    move.arrive()
+    backup = move.play_successfully("backup", "-e", "pc_keep_last=1").last_result("pc_backup")
+    assert backup["removed"] == [move.backup_id]
+    move.members.remove()
+    s3.cluster.remove()
+    kubectl("delete", "storageclass", CLASS_NAME, move.members.namespace)

@@ -110,6 +110,7 @@ FOREIGN_RESULTS = {
         "backup_made"
     },  # registered by another role's tasks, which use that role's name as the prefix
     "statefulset": {"upgrade_steps", "upgrade_rolled_back", "evidence_archive"},
+    "destroy": {"schedule_applied", "monitoring_plan"},
     "upgrade": {"evidence_archive"},
     "rollback": {"evidence_archive"},
 }

@@ -50,6 +50,7 @@ NOT_ASKED = {
         "pc_ordinal",
     },  # of the backup playbook
     "restore": {"pc_list_kept", "pc_rotate_password", "pc_delete_kept", "pc_ordinal"},
+    "destroy": {"pc_allow_small", "pc_monitoring_labels", "pc_status_probe"},  # of the roles that purge
     "schedule": {"pc_allow_small", "pc_status_probe"},  # an answer would stay in the CronJobs
 }
 

@@ -543,6 +543,12 @@ variables:
       type: bool
       default: false
       description: Also delete the PVCs. Volumes of a StorageClass with the reclaim policy Retain are still kept.
+    pc_purge:
+      roles: [destroy]
+      type: bool
+      default: false
+      description: Also delete the PVCs, the retained volumes, the schedules, the alerts and the Secrets. Backups stay, and so does their signing key.
+      version_added: 0.7.0
 
   Health checks and timeouts:
     pc_stable_seconds:
@@ -763,12 +769,16 @@ variables:
         replaces the published MQTT password. C(move_topics) deletes the topics on the members that C(pc_discard_messages) names, so
         that they are created again on the broker.
     pc_broker_tls_secret:
-      roles: [broker]
+      roles: [broker, restore]
       option: tls_secret
       type: str
       description: >-
         Secret with the broker's C(tls.crt) and C(tls.key). If unset, the broker keeps its Secret, and a new broker gets a self-signed
         certificate.
+      differences:
+        - roles: [restore]
+          description: The name of the broker's TLS Secret. An unsigned backup's certificate returns under its own name only if this is that name.
+          version_added: 0.7.0
     pc_broker_service_type:
       roles: [broker]
       option: service_type
@@ -876,6 +886,14 @@ variables:
       type: bool
       default: true
       description: Back up the cluster before stopping it.
+    pc_move:
+      roles: [hibernate]
+      type: bool
+      default: false
+      description: >-
+        Prepare a move to another Kubernetes cluster. The broker stops before the backup, which goes to the restic repository, and
+        C(wake) then needs a confirmation.
+      version_added: 0.7.0
 
   Backup:
     pc_backup_method:

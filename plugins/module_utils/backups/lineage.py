@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decides whether a backup continues the data of an earlier backup. Does no I/O.
 
-A *lineage* is a series of backups in which each one continues the previous one. A cluster that was recreated
-or restored starts a new lineage. Each manifest stores its lineage, because retention may delete the backup
-that showed the break. Neither a backup's size nor its time shows a break, so each backup writes its ID into
-the cluster's data, where the next backup looks for it.
+A *lineage* is a series of backups in which each one continues the previous one. A cluster that was recreated,
+or restored from another backup than the last, starts a new lineage. Each manifest stores its lineage, because
+retention may delete the backup that showed the break. Neither a backup's size nor its time shows a break, so
+each backup writes its ID into the cluster's data, where the next backup looks for it.
 """
 
 from __future__ import annotations
@@ -36,14 +36,18 @@ def sort_newest_first(backups: t.Sequence[StoredBackup]) -> list[StoredBackup]:
     return by_time
 
 
-def build_lineage(manifest: Manifest, previous: Manifest | None, has_previous_marker: bool = True) -> Lineage:
+def build_lineage(
+    manifest: Manifest, previous: Manifest | None, has_previous_marker: bool = True, is_restored: bool = False
+) -> Lineage:
     """Return the lineage of a new manifest.
 
     :param has_previous_marker: the cluster's data still has the ID that the previous backup wrote into it.
         Nothing else shows that the data was replaced on the same PVCs, and has then outgrown the old data.
+    :param is_restored: the cluster was restored from the previous backup.
     """
     sequence = (previous.sequence if previous else 0) + 1
-    if not (previous and has_previous_marker and _is_continuation(manifest, previous)):
+    is_continued = _is_restored_original if is_restored else _is_continuation
+    if not (previous and has_previous_marker and is_continued(manifest, previous)):
         return Lineage(manifest.id, includes_unmarked=False, sequence=sequence)
     if previous.lineage:
         return replace(previous.lineage, sequence=sequence)
@@ -64,9 +68,18 @@ def _is_continuation(later: Manifest, earlier: Manifest) -> bool:
 
     The StatefulSet's UID is no evidence: ``expand`` changes that UID, and ``restore`` does not.
     """
-    return not _collect_pvc_uids(later).isdisjoint(_collect_pvc_uids(earlier)) and all(
-        later.fence.get(group, -1) >= index for group, index in earlier.fence.items()
-    )
+    has_same_pvc = not _collect_pvc_uids(later).isdisjoint(_collect_pvc_uids(earlier))
+    return has_same_pvc and _has_all_entries(later, earlier)
+
+
+def _is_restored_original(later: Manifest, restored: Manifest) -> bool:
+    """Return whether a restored cluster has replaced the original. A clone must not expire its backups."""
+    is_same_place = bool(restored.cluster.uid) and later.cluster.uid == restored.cluster.uid
+    return (is_same_place or restored.moved) and _has_all_entries(later, restored)
+
+
+def _has_all_entries(later: Manifest, earlier: Manifest) -> bool:
+    return all(later.fence.get(group, -1) >= index for group, index in earlier.fence.items())
 
 
 def _collect_pvc_uids(manifest: Manifest) -> set[str]:

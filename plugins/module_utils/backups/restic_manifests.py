@@ -9,7 +9,7 @@ import typing as t
 from dataclasses import replace
 
 from ..base.errors import Refused
-from ..copies import jobs
+from ..copies import jobs, mover_output
 from ..copies.job_runner import JobRunner
 from ..records.names import BackupRef
 from . import manifests, restic_retention, restic_tags
@@ -59,6 +59,15 @@ def read_backups(runner: JobRunner, ref: BackupRef) -> list[StoredBackup]:
         data_ids = {volume.location.snapshot for volume in volumes} - {""}
         backups.append(replace(backup, is_data_lost=not data_ids <= listed_ids))
     return backups
+
+
+def list_other_clusters(runner: JobRunner, ref: BackupRef) -> list[str]:
+    """Return ``NAMESPACE/NAME`` for each other cluster that has backups in the repository."""
+    args = ("snapshots", "--no-lock", "--tag", restic_tags.MANIFEST_TAG)
+    task = jobs.build_restic_task(f"{generate_read_only_job_prefix(ref)}-others", *args)
+    return restic_tags.list_other_clusters(
+        mover_output.parse_snapshot_list(runner.run_or_raise(task).log), ref
+    )
 
 
 def _print_manifests(runner: JobRunner, job_name: str, snapshot_ids: t.Sequence[str]) -> dict[str, str]:

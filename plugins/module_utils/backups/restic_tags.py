@@ -16,6 +16,8 @@ from ..records.signed_manifest import Signature
 from .catalog import MIN_VERIFIED_LEVEL
 
 DATA_TAG, MANIFEST_TAG, ID_TAG_PREFIX = "pc-data", "pc-manifest", "pc-id="
+CLUSTER_TAG_PREFIX = "pc-set="
+_CLUSTER_TAG_PATTERN = re.compile(CLUSTER_TAG_PREFIX + r"([a-z0-9-]{1,63}/[a-z0-9-]{1,63})")
 _SERIES_TAG_PATTERN = re.compile(r"pc-series=([0-9a-f]+)-([0-9]{1,18})")
 
 
@@ -39,7 +41,13 @@ def build_tags(ref: BackupRef, kind: str) -> list[str]:
 
 def build_cluster_tag(ref: BackupRef) -> str:
     """Return the restic tag that all snapshots of one cluster have."""
-    return f"pc-set={ref.namespace}/{ref.name}"
+    return f"{CLUSTER_TAG_PREFIX}{ref.namespace}/{ref.name}"
+
+
+def list_other_clusters(snapshots: t.Iterable[Object], ref: BackupRef) -> list[str]:
+    """Return ``NAMESPACE/NAME`` for each other cluster that has one of these restic snapshots."""
+    tags = {tag for snapshot in snapshots for tag in snapshot["tags"]} - {build_cluster_tag(ref)}
+    return sorted(match[1] for match in map(_CLUSTER_TAG_PATTERN.fullmatch, tags) if match)
 
 
 def select_manifests(snapshots: t.Iterable[Object]) -> list[Object]:
@@ -54,7 +62,8 @@ def build_series_tag(manifest: Manifest, signature: Signature) -> str:
     The tag only spares reading their manifests, so no decision trusts it.
     """
     properties = [
-        (manifest.lineage or manifest).id,  # a lineage stays in one Kubernetes cluster
+        (manifest.lineage or manifest).id,
+        manifest.cluster.uid,
         signature.key,
         manifest.level >= MIN_VERIFIED_LEVEL,
         manifest.difference is not None,

@@ -881,6 +881,11 @@ HINT_BY_CODE = {
         "Run the ``wake`` playbook. If a member does not wake, use the "
         "``robustmq.placement_center.recover`` playbook with that member's ordinal in ``pc_lost``."
     ),
+    "broker_moved": (
+        "To work on the moved cluster, select its kubeconfig context. If the move was interrupted, repeat"
+        " its command. To cancel the move, make sure that no broker runs in the other Kubernetes cluster,"
+        " and run the ``wake`` playbook with the cluster's name in ``pc_confirm``."
+    ),
     "volume_changed": (
         "Run the ``recover`` playbook, because the member's volume is not the one that it had when the "
         "cluster was hibernated."

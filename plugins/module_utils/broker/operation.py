@@ -7,6 +7,7 @@ from __future__ import annotations
 import abc
 
 from ..base.aliases import Object
+from ..cluster.moved_broker import raise_if_moved
 from ..engine.context import ModuleContext
 from ..engine.lock import raise_if_restore_unfinished
 from ..engine.operation import Operation, Plan
@@ -37,6 +38,7 @@ class BrokerOperation(Operation):
     def observe(self) -> None:
         """Read the members."""
         raise_if_restore_unfinished(self.ctx)  # first, because a restore also makes the members unhealthy
+        raise_if_moved(self.ctx.kube, self.ctx.namespace, self.ctx.name)
         self.members = read_members(self.ctx, must_be_healthy=self.needs_healthy_members())
 
     @abc.abstractmethod

@@ -209,6 +209,13 @@ def get_backup_id_of_unfinished_restore(config_map: Object | None) -> str:
     return "" if progress.ended else progress.backup
 
 
+def get_backup_id_of_finished_restore(config_map: Object | None) -> str:
+    """Return the ID of the backup that the last restore has restored; empty if that restore did not."""
+    text = get_journal_text(config_map) if config_map else ""
+    progress = try_parse_record(_Progress, text, skips_damage=True)
+    return progress.backup if progress and progress.ended == DONE else ""
+
+
 def has_restore_stopped_members(config_map: Object) -> bool:
     """Return False if the restore in this journal has only filled new volumes so far."""
     progress = try_parse_record(_Progress, get_journal_text(config_map), skips_damage=True)

@@ -210,6 +210,18 @@ class StoredSecrets:
 
 
 @dataclass(frozen=True)
+class SavedStorageClass:
+    """The settings of a StorageClass that ``deploy`` has created. No metadata is saved."""
+
+    name: str
+    provisioner: str
+    parameters: t.Mapping[str, str]
+    reclaim_policy: str
+    binding_mode: str
+    expandable: bool
+
+
+@dataclass(frozen=True)
 class _KubernetesObject:
     kind: str
     metadata: Object
@@ -252,6 +264,7 @@ class Manifest(Volume):
     certificate: str = ""  # the fingerprint of the members' copy of the broker's certificate
     secrets: StoredSecrets | None = None
     connectors: tuple[str, ...] | None = None  # None if their names are unknown
+    storage_class: SavedStorageClass | None = None  # None if the StorageClass is not the collection's own
     # The remaining fields are only for a backup that can have several volumes.
     others: tuple[Volume, ...] = ()  # the broker's volume comes last
     layout: RestoreLayout = field(default_factory=RestoreLayout)
@@ -262,6 +275,7 @@ class Manifest(Volume):
     broker_offsets: t.Mapping[str, int] = field(default_factory=dict)  # where some shards ended, by name
     broker_omitted: str | None = None  # why the broker's volume could not be copied
     broker_failed: bool = False  # the omitted broker was serving
+    moved: bool = False  # a move had stopped the broker, so the backup has its last message
 
     def check_consistency(self) -> None:
         """Raise DamagedRecord if the layout or the broker does not fit the backup's volumes."""

@@ -34,7 +34,7 @@ CONFIRMATIONS = frozenset(
 # The next two sets name what to omit, because a missing variable does more harm than a needless one.
 # These variables confirm a risk, or choose what one run does. They never reach a different playbook.
 SINGLE_RUN_VARIABLES = frozenset(
-    {*CONFIRMATIONS, "pc_force"}
+    {*CONFIRMATIONS, "pc_force", "pc_move", "pc_purge"}
     | {"pc_accept_unsigned", "pc_destroy_claims", "pc_delete_kept", "pc_list_kept", "pc_broker_action"}
     | {"pc_rotate_password"}
     | {"pc_backup_id", "pc_restore_again", "pc_restore_clone", "pc_restore_rollback", "pc_revision"}

@@ -383,6 +383,11 @@ def _choose_advice_after_success(run: PlaybookRun, result: Result, warnings: t.S
         return next(filter(None, steps), "Run the evidence playbook to collect a support bundle.")
     if state in NEXT_BY_STATE and run.operation != "history":
         return NEXT_BY_STATE[state]
+    if backup_id := result.get("last_backup"):  # no command is offered, because it would select this cluster
+        return (
+            f"Restore backup {backup_id} in the other Kubernetes cluster. The documentation page"
+            ' "Move to another Kubernetes cluster" has the steps.'
+        )
     if run.operation == "backup":
         return _suggest_step_after_backup(result)
     if run.operation == "destroy" and result.get("kept"):

@@ -6,3 +6,4 @@ destroy_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.gi
 destroy_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
 destroy_confirm: "{{ pc_confirm | default('') | robustmq.placement_center.given }}"
 destroy_claims: "{{ pc_destroy_claims | default('') | robustmq.placement_center.given(false) }}"
+destroy_purge: "{{ pc_purge | default('') | robustmq.placement_center.given(false) }}"

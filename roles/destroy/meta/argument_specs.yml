@@ -24,6 +24,13 @@ argument_specs:
         description: Also delete the PVCs. Volumes of a StorageClass with the reclaim policy Retain are still kept.
         type: bool
         default: false
+      destroy_purge:
+        description: >-
+          Also delete the PVCs, the retained volumes, the schedules, the alerts and the Secrets. Backups stay, and so does their
+          signing key.
+        type: bool
+        default: false
+        version_added: 0.7.0
       destroy_wait_timeout:
         description: Seconds to wait until the pods are deleted.
         type: raw

@@ -42,6 +42,13 @@ argument_specs:
         description: Back up the cluster before stopping it.
         type: bool
         default: true
+      hibernate_move:
+        description: >-
+          Prepare a move to another Kubernetes cluster. The broker stops before the backup, which goes to the restic repository,
+          and C(wake) then needs a confirmation.
+        type: bool
+        default: false
+        version_added: 0.7.0
       hibernate_receipt_dest:
         description: >-
           Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. If empty,

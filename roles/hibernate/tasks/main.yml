@@ -3,8 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Hibernate and report the result
   vars:
+    hibernate_is_move: "{{ hibernate_move | robustmq.placement_center.given(false) }}"
     hibernate_results:
       - "{{ hibernate_planned | default({}) }}"
+      - "{{ hibernate_stopped | default({}) if hibernate_is_move else {} }}"
       - "{{ backup_made | default({}) }}"
       - "{{ hibernate_result | default({}) }}"
   block:
@@ -18,7 +20,11 @@
       register: hibernate_planned
       check_mode: true
       changed_when: false
-      when: hibernate_backup | robustmq.placement_center.given(true)
+      when: hibernate_is_move or hibernate_backup | robustmq.placement_center.given(true)
+
+    - name: Stop the broker for a move, and take the last backup
+      ansible.builtin.include_tasks: move.yml
+      when: hibernate_is_move
 
     - name: Back up the cluster
       ansible.builtin.include_role:
@@ -31,10 +37,11 @@
         backup_list_kept: false
         backup_rotate_password: false
         backup_delete_kept: []
-      when: hibernate_planned.served | default(false)
+      when: hibernate_planned.served | default(false) and not hibernate_is_move
 
     - name: Stop the members
       robustmq.placement_center.pc_hibernate:
+        last_backup: "{{ backup_made.id if hibernate_is_move and hibernate_planned.served and not ansible_check_mode else '' }}"
         # make reference writes the remaining options of pc_hibernate.
         namespace: "{{ hibernate_namespace }}"
         name: "{{ hibernate_name }}"
@@ -60,5 +67,6 @@
         artifact: *artifact
         results:
           - "{{ hibernate_planned if hibernate_planned.failed | default(false) else {} }}"
+          - "{{ hibernate_stopped | default({}) if hibernate_is_move else {} }}"
           - "{{ backup_made | default({}) if hibernate_planned.served | default(false) else {} }}"
           - "{{ hibernate_result | default({}) }}"

@@ -11,6 +11,7 @@ restore_agent_image: "{{ pc_agent_image | default('') | robustmq.placement_cente
 restore_confirm_name: "{{ pc_confirm | default('') | robustmq.placement_center.given }}"
 restore_stable_seconds: "{{ pc_stable_seconds | default('') | robustmq.placement_center.given(omit) }}"
 restore_step_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_center.given(900) }}"
+restore_tls_secret: "{{ pc_broker_tls_secret | default('') | robustmq.placement_center.given(omit) }}"
 restore_signing_key_file: >-
   {{ [_restore_shared_here, pc_backup_signing_key_file | string | expanduser] | path_join if pc_backup_signing_key_file | default('')
   else omit }}

@@ -52,6 +52,12 @@ argument_specs:
       restore_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
+      restore_tls_secret:
+        description: >-
+          The name of the broker's TLS Secret. An unsigned backup's certificate returns under its own name only if this is that
+          name.
+        type: str
+        version_added: 0.7.0
       restore_ordinal:
         description: For a backup that was taken while the members' records differed, the member whose records all members get.
         type: int

@@ -23,6 +23,7 @@
             stable_seconds: "{{ restore_stable_seconds | default(omit) }}"
             step_timeout: "{{ restore_step_timeout }}"
             max_lag: "{{ restore_max_lag | default(_restore_max_lag) }}"
+            tls_secret: "{{ restore_tls_secret | default(omit) }}"
             ordinal: "{{ restore_ordinal | default(_restore_ordinal) }}"
             signing_key_file: "{{ restore_signing_key_file | default(omit) }}"
             repository: "{{ restore_repository }}"

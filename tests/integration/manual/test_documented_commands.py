@@ -160,7 +160,7 @@ MONITORING_COMMANDS = [
 @pytest.mark.gate
 def test_every_playbook_command_in_the_documentation_is_on_the_list_of_commands_that_tests_run() -> None:
     # A command in a sample summary is output, not an instruction of the page.
-    pages = [page for page in PAGES if page.stem != "tutorial"]  # test_tutorial.py runs that page
+    pages = [page for page in PAGES if page.stem not in ("move", "tutorial")]  # these have their own tests
     texts = [re.sub(r"(?m)^ +Summary of .*\n(?: +.*\n)+", "", page.read_text()) for page in pages]
     documented = {" ".join(command[1:]) for text in texts for command in find_playbook_commands(text)}
     lines = [*(line for line, _code in ORDERED_COMMANDS), *MONITORING_COMMANDS]

@@ -44,6 +44,14 @@ codes:
     hint: >-
       Run the ``wake`` playbook. If a member does not wake, use the ``robustmq.placement_center.recover`` playbook with that member's ordinal in
       ``pc_lost``.
+  broker_moved:
+    meaning: |
+      ``hibernate`` with ``pc_move=true`` has stopped the broker, and no playbook starts it until you cancel the move. See :doc:`move`.
+
+      *To confirm:* The broker's PVC has the annotation ``placement-center.robustmq.io/broker-moved``.
+    hint: >-
+      To work on the moved cluster, select its kubeconfig context. If the move was interrupted, repeat its command. To cancel the move, make sure that no
+      broker runs in the other Kubernetes cluster, and run the ``wake`` playbook with the cluster's name in ``pc_confirm``.
   volume_changed:
     meaning: |
       A member's PVC is missing, or is not bound to the PersistentVolume that the member used before hibernation.

@@ -25,6 +25,7 @@ from ...cluster.managed_broker import (
     read_broker,
     request_restart,
 )
+from ...cluster.moved_broker import raise_if_moved
 from ...cluster.server_exit import MEMORY_HINT
 from ...engine import message_placement
 from ...engine.context import ModuleContext
@@ -110,6 +111,7 @@ def prepare_start(
     :param volume_plan: without one, the broker must still have its volume.
     :raises Refused: a check or a read has failed.
     """
+    raise_if_moved(ctx.kube, ctx.namespace, ctx.name)
     pod.raise_if_node_is_silent(ctx.kube, read_broker(ctx.kube, ctx.namespace, broker.name))
     volume.raise_if_terminating(ctx, broker.name)
     if volume_plan is None:

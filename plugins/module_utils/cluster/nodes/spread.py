@@ -7,6 +7,8 @@ The topology spread constraints are chosen at the first deployment and kept afte
 
 from __future__ import annotations
 
+import collections
+import itertools
 import typing as t
 
 from ...base.aliases import Object
@@ -116,6 +118,38 @@ def relax_spread_constraints(pod_spec: Object) -> Object:
         for constraint in pod_spec.get(SPREAD_CONSTRAINTS_KEY) or ()
     ]
     return {**pod_spec, SPREAD_CONSTRAINTS_KEY: constraints} if constraints else pod_spec
+
+
+def can_keep_hard_constraints(
+    template: Object, nodes: t.Sequence[Object], volumes: t.Sequence[Object]
+) -> bool:
+    """Return whether members on these PersistentVolumes fit the constraints that have ``minDomains``.
+
+    As for a new cluster, there must be more nodes (or zones) than members. The scheduler places one pod at a
+    time, so two volumes must allow either the same places or none in common.
+    """
+    eligible = list_eligible_nodes(template, nodes)
+    for constraint in template["spec"].get(SPREAD_CONSTRAINTS_KEY) or ():
+        if "minDomains" not in constraint:
+            continue
+        key = constraint["topologyKey"]
+        volume_counts = collections.Counter(
+            _list_domains([node for node in eligible if scheduling.can_mount_volume(node, volume)], key)
+            for volume in volumes
+        )
+        if (
+            len(_list_domains(eligible, key)) <= len(volumes)
+            or any(len(domains) < count for domains, count in volume_counts.items())
+            or any(first & second for first, second in itertools.combinations(volume_counts, 2))
+        ):
+            return False
+    return True
+
+
+def _list_domains(nodes: t.Iterable[Object], topology_key: str) -> frozenset[str]:
+    return frozenset(
+        filter(None, ((node["metadata"].get("labels") or {}).get(topology_key) for node in nodes))
+    )
 
 
 def assign_preferred_nodes(

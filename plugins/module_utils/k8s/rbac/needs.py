@@ -58,6 +58,7 @@ def for_restore(params: Options) -> list[Need]:
         *for_volume_operation(params),
         table.FIND_API_SERVER,
         *_possibly(table.CREATE_NAMESPACE, table.IMPORT_SNAPSHOTS),
+        *_possibly(table.MANAGE_STORAGE_CLASS, table.CREATE_STORAGE_CLASS),
     ]
 
 

@@ -14,6 +14,7 @@ from ...backups.gaps import format_member_list
 from ...backups.local_snapshots import warn_about_snapshots_on_nodes
 from ...backups.manifests import StoredBackup
 from ...backups.outside_copies import list_save_commands
+from ...backups.saved_class import read_own_class
 from ...backups.store import BackupStore
 from ...base.aliases import Object
 from ...base.errors import PcError, Refused
@@ -37,7 +38,7 @@ from ...server.mqtt_calls import MqttClient
 from ...server.protocol import MalformedReply
 from ...server.records import compute_session_cutoff
 from ...server.shards import has_message_storage
-from . import plan, retention_run
+from . import earlier_backups, plan, retention_run
 from .all_volumes import build_all_volumes_manifest
 from .broker_certificate import CertificateState, refresh_certificate_copy
 from .capture import capture_volumes, plan_volumes, verify_volumes
@@ -72,7 +73,7 @@ def create_backup(
     method = backup_run.method
     statefulset = require_statefulset(backup_run.kube, store.namespace, store.name)
     pods = [f"{store.name}-{ordinal}" for ordinal in get_desired_ordinals(statefulset)]
-    previous = lineage.find_previous(backup.manifest for backup in signed)
+    previous, is_restored = earlier_backups.find_previous(backup_run, signed)
     profile = backup_run.raft_monitor.observer.profile
     mqtt = MqttClient(backup_run.kube, store.namespace, profile, pods)
     certificate = refresh_certificate_copy(mqtt, store.name, backup_run.options.includes_secrets)
@@ -109,7 +110,8 @@ def create_backup(
         manifest = build_all_volumes_manifest(captured, manifest)
     manifest = replace(
         manifest,
-        lineage=lineage.build_lineage(manifest, previous, has_previous_marker),
+        lineage=lineage.build_lineage(manifest, previous, has_previous_marker, is_restored),
+        storage_class=read_own_class(backup_run.kube, manifest.source.class_name),
         repository_unused=backup_run.is_repository_unused,
         scheduled=backup_run.options.is_scheduled,
         connectors=_list_connectors(mqtt),

@@ -101,7 +101,8 @@ def _add_broker(manifest: Manifest, captured: CapturedVolumes) -> Manifest:
     if not broker.storage_location:
         return replace(manifest, broker_omitted=broker.unusable_reason, broker_failed=broker.is_serving)
     ends = {shard.name: end for shard, end in broker.end_offsets.items()}
-    return manifests.add_broker_settings(replace(manifest, broker_offsets=ends), broker.settings)
+    manifest = replace(manifest, broker_offsets=ends, moved=broker.is_moved)
+    return manifests.add_broker_settings(manifest, broker.settings)
 
 
 def _describe_difference(captured: CapturedVolumes) -> Difference | None:

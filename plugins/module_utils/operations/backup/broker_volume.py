@@ -18,6 +18,7 @@ from ...cluster.model import Member, Pvc, Reason
 from ...cluster.nodes import spread
 from ...cluster.scheduling import HOSTNAME_LABEL
 from ...copies import commit_index, live_files
+from ...k8s.objects import get_annotations
 from ...server.protocol import MalformedReply
 from ...server.shard_calls import read_shard_offsets
 from ...server.shards import Shard
@@ -34,6 +35,7 @@ class BrokerVolumeCopy(VolumeCopy):
 
     settings: BrokerSettings
     pvc: Pvc
+    is_moved: bool = False  # a move has stopped the broker
     end_offsets: dict[Shard, int] = field(default_factory=dict)  # of some shards, from before the copy
 
     @property
@@ -156,5 +158,6 @@ def plan_broker_copy(run: BackupRun, any_member: Member) -> tuple[BrokerVolumeCo
         is_main=False,
         settings=read_settings(run.kube, namespace, broker.name),
         pvc=pvc,
+        is_moved=pod is None and broker_names.MOVED_ANNOTATION in get_annotations(claim),
     )
     return copy, ""

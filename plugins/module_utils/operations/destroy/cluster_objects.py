@@ -45,6 +45,7 @@ from ...records.names import get_restore_journal_config_map_name, list_possible_
 from ...render import active_config, member_dns, preserved_settings
 from ...server.profiles import PROFILES, detect_profile_from_container, find_server_container
 from ..protect import protection
+from .own_secrets import select_own_secrets
 
 KINDS_DELETED_LAST = ("NetworkPolicy", protection.POLICY_KIND, protection.BINDING_KIND)
 PVC_POLL_SECONDS = 0.3  # interval between checks while waiting for PVCs to be deleted
@@ -58,7 +59,7 @@ class ClusterResources:
     pvcs: list[Object]
     pod_uids: frozenset[str]
     pvc_template_names: frozenset[str]  # the volumeClaimTemplate names that prefix the PVC names
-    kept_secret_names: tuple[str, ...] = ()  # Secrets that were created for the cluster and are not deleted
+    kept_secrets: tuple[Object, ...] = ()  # were created for the cluster, and outlive the StatefulSet
     # PVC name -> the server that has written to the PVC
     data_annotations: t.Mapping[str, DataAnnotation] = field(default_factory=dict)
     temporary_copies: tuple[Object, ...] = ()  # left behind by a member replacement; in deletion order
@@ -104,8 +105,7 @@ def find_cluster_resources(kube: Kube, namespace: str, name: str) -> ClusterReso
     ):  # the cluster never had all of its members
         annotations = {name: replace(annotation, members=0) for name, annotation in annotations.items()}
 
-    kept = {names.get_admin_secret_name(name), broker_names.get_login_secret_name(name)}
-    kept_secret_names = tuple(sorted(kept.intersection(obj["metadata"]["name"] for obj in secrets)))
+    kept_secrets = tuple(select_own_secrets(kube.list_objects("Secret", namespace).items, name))
     temporary_copies = tuple(_iter_leftover_volume_copy_objects(kube, namespace, name))
 
     pod_or_template = (statefulset["spec"].get("template") if statefulset else next(iter(pods), None)) or {}
@@ -122,7 +122,7 @@ def find_cluster_resources(kube: Kube, namespace: str, name: str) -> ClusterReso
         pvcs,
         pod_uids,
         frozenset(template_names),
-        kept_secret_names,
+        kept_secrets,
         annotations,
         temporary_copies,
         unrelated_descriptions,
@@ -240,8 +240,17 @@ def list_kept_pvcs_and_volumes(
     ]
 
 
-def _describe_kept_secrets(resources: ClusterResources) -> list[str]:
-    return [f"Secret {name}" for name in resources.kept_secret_names]
+def _summarize_kept(
+    ctx: ModuleContext,
+    resources: ClusterResources,
+    storage: t.Sequence[t.Mapping[str, str]],
+    copies: t.Sequence[str] = (),
+) -> str:
+    others = [*_format_object_names("Secret", resources.kept_secrets), *resources.unrelated_objects, *copies]
+    if not (ctx.params["purge"] and storage):
+        return format_summary_of_kept_objects(storage, others)
+    volumes = ", ".join(each["volume"] for each in storage)
+    return f"Due for deletion: volumes {volumes}. {format_summary_of_kept_objects([], others)}"
 
 
 def format_summary_of_kept_objects(
@@ -495,11 +504,9 @@ def delete_cluster_resources(
             *build_action_entries("delete", to_delete),
         ],
         "kept": kept_storage,
-        "kept_secrets": list(resources.kept_secret_names),
+        "kept_secrets": [secret["metadata"]["name"] for secret in resources.kept_secrets],
         "kept_copies": [],
-        "summary": format_summary_of_kept_objects(
-            kept_storage, [*_describe_kept_secrets(resources), *resources.unrelated_objects]
-        ),
+        "summary": _summarize_kept(ctx, resources, kept_storage),
     }
     if not (
         to_delete or kept_storage or deleted_volumes
@@ -526,9 +533,7 @@ def delete_cluster_resources(
             action for action in result["actions"] if f"{action['kind']} {action['name']}" not in kept_copies
         ],
         "kept_copies": kept_copies,
-        "summary": format_summary_of_kept_objects(
-            kept_storage, [*_describe_kept_secrets(resources), *resources.unrelated_objects, *kept_copies]
-        ),
+        "summary": _summarize_kept(ctx, resources, kept_storage, kept_copies),
     }
     if remaining := _delete_objects_and_wait(ctx, resources, pvcs):
         finalizers = describe_blocking_finalizers(ctx.kube, ctx.namespace, ctx.name, resources.pod_uids)

@@ -5,11 +5,14 @@
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 
+from ...backups.store import BackupStore
 from ...base.aliases import Object
 from ...base.errors import BadInput, Forbidden
 from ...base.wait import Waiter
 from ...broker import removal
+from ...cluster.names import get_signing_key_secret_name
 from ...engine import schedules
 from ...engine.context import ModuleContext
 from ...engine.lock import raise_if_restore_unfinished
@@ -47,6 +50,9 @@ class Destroy(Operation):
         ctx = self.ctx
         raise_if_restore_unfinished(ctx)  # also if that restore has not created the StatefulSet yet
         self._resources = cluster_objects.find_cluster_resources(ctx.kube, ctx.namespace, ctx.name)
+        self._secrets = _choose_secrets_to_delete(ctx, self._resources.kept_secrets)
+        kept = tuple(each for each in self._resources.kept_secrets if each not in self._secrets)
+        self._resources = replace(self._resources, kept_secrets=kept)
         self.uses_lease = bool(self._resources.objects or self._resources.temporary_copies)
         return Plan(True, {})
 
@@ -59,10 +65,27 @@ class Destroy(Operation):
         ctx = self.ctx
         broker_pvcs = removal.find_pvcs(ctx)
         result = cluster_objects.delete_cluster_resources(ctx, self._resources, broker_pvcs)
-        result = _delete_broker(ctx, broker_pvcs, result)
+        result = _delete_secrets(ctx, self._secrets, _delete_broker(ctx, broker_pvcs, result))
         summary = f"{_describe_deletions(result['actions'], ctx.check_mode)} {result['summary']}".strip()
         result = _suspend_schedules(ctx, {"warnings": [], **result, "summary": summary})
         return _revoke_schedule_rights(ctx, result)
+
+
+def _choose_secrets_to_delete(ctx: ModuleContext, secrets: t.Iterable[Object]) -> list[Object]:
+    """Return the Secrets for the option ``purge``. The signing key stays while backups need it."""
+    if not ctx.params["purge"]:
+        return []
+    has_backups = bool(BackupStore(ctx.kube, ctx.namespace, ctx.name).list_backups(None))
+    needed = get_signing_key_secret_name(ctx.name) if has_backups else ""
+    return [secret for secret in secrets if secret["metadata"]["name"] != needed]
+
+
+def _delete_secrets(ctx: ModuleContext, secrets: list[Object], result: Object) -> Object:
+    """Delete the Secrets, and add that to the result."""
+    for secret in secrets:
+        ctx.kube.delete(secret, dry_run=ctx.check_mode)
+    actions = [*result["actions"], *cluster_objects.build_action_entries("delete", secrets)]
+    return {**result, "changed": result["changed"] or bool(secrets), "actions": actions}
 
 
 def _describe_deletions(actions: list[Object], is_dry_run: bool) -> str:
@@ -119,5 +142,5 @@ def _delete_broker(ctx: ModuleContext, pvcs: list[Object], result: Object) -> Ob
         **result,
         "changed": True,
         "actions": [*result["actions"], *cluster_objects.build_action_entries("delete", deleted)],
-        "summary": f"{result['summary']} Deleting the broker disconnects all MQTT clients; its Secrets stay.",
+        "summary": f"{result['summary']} Deleting the broker disconnects all MQTT clients.",
     }

@@ -19,7 +19,7 @@ from ...engine.stepwise import StepwiseOperation
 from ...engine.volumes.data_annotations_act import try_finish_new_pvcs
 from ...k8s.lookups import list_api_server_cidrs_if_allowed
 from ...render.address_repair import AddressRepair
-from . import decide
+from . import decide, move
 from .restored_volumes import check_restored_volumes
 
 
@@ -113,6 +113,17 @@ class WakeOperation(StepwiseOperation):
 
 def hibernate_or_wake(ctx: ModuleContext) -> Object:
     """Stop or start all members, and return the result of ``pc_hibernate``."""
+    if ctx.params["state"] == "moving":
+        return run_operation(move.BrokerStop(ctx))
     if ctx.params["state"] == "asleep":
-        return run_operation(HibernateOperation(ctx))
-    return lifecycle.finish_restart(ctx, run_operation(WakeOperation(ctx)))
+        return _hibernate(ctx)
+    is_cancelled = run_operation(move.MoveCancellation(ctx))["changed"]
+    result = lifecycle.finish_restart(ctx, run_operation(WakeOperation(ctx)))
+    return {**result, "changed": result["changed"] or is_cancelled}
+
+
+def _hibernate(ctx: ModuleContext) -> Object:
+    if ctx.params["last_backup"]:
+        run_operation(move.LastBackupRecord(ctx))
+    result = run_operation(HibernateOperation(ctx))
+    return {**result, "last_backup": move.read_last_backup_id(ctx)}

@@ -21,6 +21,7 @@ from ...engine import client_access
 from ...engine.volumes import pvc_writes
 from ...k8s.api_server_peers import ApiServerSource
 from ...k8s.client import Kube
+from ...k8s.objects import replace_pod_template
 from ...k8s.openshift import fit_statefulset_to_namespace
 from ...k8s.security import describe_security_context_change
 from ...k8s.storage.volume_specs import (
@@ -333,12 +334,25 @@ class RestoreExecutor:
             fitted = fit_statefulset_to_namespace(self.kube, saved_object, journal.namespace)
             for line in describe_security_context_change(saved_object, fitted):
                 self.volume_restorer.log(line)
-            saved_object = fitted
+            saved_object = self._fit_spread_to_nodes(fitted, journal)
         if saved_object["kind"] == "Service":
             saved_object = self.address_repair.adapt_saved_service(saved_object, self.volume_restorer.log)
         self.kube.create(
             manifest_objects.prepare_object_to_be_recreated(saved_object, journal, self.api_server_cidrs)
         )
+
+    def _fit_spread_to_nodes(self, statefulset: Object, journal: RestoreJournal) -> Object:
+        """Return the StatefulSet, with soft spread constraints if hard ones could keep a pod Pending."""
+        template = statefulset["spec"]["template"]
+        volumes = [self.observer.raw_objects.volumes[journal.new[ordinal]] for ordinal in journal.ordinals]
+        if spread.can_keep_hard_constraints(template, try_list_nodes(self.kube) or (), volumes):
+            return statefulset
+        self.volume_restorer.log(
+            "warning: the members' topology spread constraints become soft (ScheduleAnyway), because the"
+            " nodes and the new volumes do not leave a spare place for a member"
+        )
+        relaxed = {**template, "spec": spread.relax_spread_constraints(template["spec"])}
+        return replace_pod_template(statefulset, relaxed)
 
     def _block_clients(self, state: RestoreState, _action: model.BlockClients) -> None:
         journal = _get_journal(state)

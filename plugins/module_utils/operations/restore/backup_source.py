@@ -4,13 +4,14 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 from dataclasses import replace
 
-from ...backups import catalog, lineage, methods
+from ...backups import catalog, lineage, methods, restic_manifests
 from ...backups.manifests import LATEST, StoredBackup
 from ...backups.store import BackupStore
-from ...base.errors import Refused, end_sentence, raise_first
+from ...base.errors import PcError, Refused, end_sentence, raise_first
 from ...base.progress import Progress
 from ...base.reasons import get_hint, get_rule
 from ...base.wait import Waiter
@@ -24,6 +25,8 @@ from ...records.names import BackupRef, build_backup_labels
 from ...records.signed_manifest import SigningKeys
 from . import class_change, clones, manifest_objects
 from .plan import TargetClusterState
+
+MAX_NAMED_CLUSTERS = 20  # in one message
 
 
 class BackupSearch(t.NamedTuple):
@@ -115,7 +118,26 @@ def find_backup(
     ):
         message += " A backup exists, but its signature cannot be checked without the signing key."
         raise Refused("backup_missing", message, get_hint("signature_unknown"))
+    if not backups and (others := _list_other_clusters(ctx, progress)):
+        namespace, _slash, name = others[0].partition("/")
+        message += (
+            f" The repository has backups of these other clusters: {', '.join(others[:MAX_NAMED_CLUSTERS])}."
+        )
+        hint = (
+            "A backup restores only under its own namespace and name, because raft stores the members' DNS"
+            f" names. For {others[0]}, set ``pc_namespace={namespace} pc_name={name}``."
+        )
+        raise Refused("backup_missing", message, hint)
     raise Refused("backup_missing", message)
+
+
+def _list_other_clusters(ctx: ModuleContext, progress: Progress) -> list[str]:
+    """Return the other clusters in the repository; none without a repository, or if it cannot be read."""
+    with contextlib.suppress(PcError):
+        if ctx.params["repository"]:
+            runner = build_read_only_job_runner(ctx, progress)
+            return restic_manifests.list_other_clusters(runner, BackupRef(ctx.namespace, ctx.name, ""))
+    return []
 
 
 def _warn_about_other_keys(newer: t.Iterable[StoredBackup], search: BackupSearch) -> list[str]:

@@ -4,7 +4,7 @@
 
 The backup's certificate replaces only a missing one, or one that was generated because the Secrets were lost.
 Any other certificate is the user's choice, and stays. The Secret is written after the journal's end, so a
-rollback has nothing to undo. Its name never comes from the backup.
+rollback has nothing to undo. An unsigned backup never chooses the name of a new Secret.
 """
 
 from __future__ import annotations
@@ -61,9 +61,9 @@ def is_replaceable(secret: Object | None, backup_time: str) -> bool:
     return is_first and bool(metadata["creationTimestamp"] > backup_time)
 
 
-def plan_certificate(ctx: ModuleContext, manifest: Manifest) -> CertificatePlan:
+def plan_certificate(ctx: ModuleContext, manifest: Manifest, is_signed: bool) -> CertificatePlan:
     """Choose the broker's TLS Secret, and decide whether it is written. The backup's data is not read."""
-    plan = _choose_secret(ctx, manifest)
+    plan = _choose_secret(ctx, manifest, is_signed)
     if not plan.secret_name:
         return plan
     secret = _read_secret(ctx, plan.secret_name)
@@ -84,7 +84,7 @@ def _read_secret(ctx: ModuleContext, name: str) -> Object | None:
     return ctx.kube.get("Secret", name, ctx.namespace)
 
 
-def _choose_secret(ctx: ModuleContext, manifest: Manifest) -> CertificatePlan:
+def _choose_secret(ctx: ModuleContext, manifest: Manifest, is_signed: bool) -> CertificatePlan:
     if broker := find_managed_broker(ctx.kube, ctx.namespace, ctx.name):
         return CertificatePlan(broker.name, broker.tls_secret)
     settings = manifests.read_broker_settings(manifest)
@@ -94,14 +94,20 @@ def _choose_secret(ctx: ModuleContext, manifest: Manifest) -> CertificatePlan:
     credentials = _read_secret(ctx, broker_names.get_credentials_name(settings.name)) or {"metadata": {}}
     chosen = (credentials["metadata"].get("annotations") or {}).get(broker_names.TLS_SECRET_ANNOTATION)
     name = chosen or settings.tls_secret
-    plan = CertificatePlan(settings.name, broker_names.get_default_tls_secret(settings.name))
-    if name in ("", plan.secret_name):
+    default_name = broker_names.get_default_tls_secret(settings.name)
+    plan = CertificatePlan(settings.name, name or default_name)
+    is_trusted = name == settings.tls_secret and (is_signed or name == ctx.params["tls_secret"])
+    if plan.secret_name == default_name or is_trusted or _read_secret(ctx, name):
         return plan
-    if _read_secret(ctx, name):
-        return replace(plan, secret_name=name)
-    return plan.add_warning(
-        f"TLS Secret {name} is missing, so the broker uses Secret {plan.secret_name}. Before you run the"
-        " broker playbook, recreate the missing Secret, or unset pc_broker_tls_secret."
+    return _use_default_secret(plan)
+
+
+def _use_default_secret(plan: CertificatePlan) -> CertificatePlan:
+    """Return the plan for a broker whose own TLS Secret cannot return. Only the default one is generated."""
+    default_name = broker_names.get_default_tls_secret(plan.broker_name)
+    return replace(plan, secret_name=default_name).add_warning(
+        f"TLS Secret {plan.secret_name} is missing, so the broker uses Secret {default_name}. Before you run"
+        " the broker playbook, recreate the missing Secret, or unset pc_broker_tls_secret."
     )
 
 
@@ -119,6 +125,9 @@ def add_backup_data(
         return _check_dates(ctx, replace(plan, data=data, lines=(line,)))
     if manifests.read_broker_settings(manifest) is None and _read_secret(ctx, plan.secret_name):
         return plan  # the backup is from before the first broker
+    is_default = plan.secret_name == broker_names.get_default_tls_secret(plan.broker_name)
+    if not is_default and find_managed_broker(ctx.kube, ctx.namespace, ctx.name) is None:
+        plan = _use_default_secret(plan)
     return plan.add_warning(
         f"The broker's earlier certificate cannot be restored: {end_sentence(cause)} If you have a copy, put"
         f" it into Secret {plan.secret_name} before the restore. A new, self-signed certificate locks out"

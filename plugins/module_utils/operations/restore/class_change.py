@@ -72,3 +72,10 @@ def format_plan_lines(manifest: Manifest, journal: RestoreJournal) -> list[str]:
         f" deployments need pc_storage_class={new}"
     )
     return [line] if new and new != old else []
+
+
+def describe_recreation(lost_class: Object | None) -> list[str]:
+    """Return the plan line about a StorageClass that the restore creates; an empty list if there is none."""
+    if lost_class is None:
+        return []
+    return [f"  StorageClass/{lost_class['metadata']['name']} is missing and will be recreated"]

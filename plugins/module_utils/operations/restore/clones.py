@@ -64,6 +64,13 @@ def check_latest_is_unambiguous(
 def list_outside_effects(manifest: Manifest) -> list[str]:
     """Return the plan lines about the parts of a backup that act outside the Kubernetes cluster."""
     lines = []
+    if manifest.moved:
+        lines.append("the original's broker was stopped for a move, so the backup has its last message")
+    elif manifest.broker:
+        lines.append(
+            "the original's broker may have accepted messages after this backup, and may still run; a planned"
+            " move needs the backup that the hibernate playbook takes with pc_move=true"
+        )
     if connectors := _describe_connectors(manifest):
         lines.append(
             f"these connectors return, and write to the same databases and queues as in the original cluster:"

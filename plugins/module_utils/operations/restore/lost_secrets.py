@@ -44,15 +44,17 @@ def plan_secrets(
     cluster: ClusterSpec,
     manifest: Manifest,
     statefulset: Object | None,
+    is_signed: bool,
 ) -> SecretsPlan:
     """Read the lost Secrets from the repository if it has them, and return the plan.
 
     :param statefulset: the members' existing StatefulSet; None if it is missing.
+    :param is_signed: a signing key has verified the manifest.
     :raises PcError: the members could not start, or the repository cannot be read now.
     """
     saved_statefulset = manifest_objects.find_statefulset(manifest)
     admin_name = _find_missing_admin_secret(ctx, cluster, statefulset or saved_statefulset)
-    certificate = broker_certificate.plan_certificate(ctx, manifest)
+    certificate = broker_certificate.plan_certificate(ctx, manifest, is_signed)
     is_needed = {ADMIN: bool(admin_name), TLS: certificate.needs_backup}
     kinds = [kind for kind in stored_secrets.list_stored_kinds(manifest) if is_needed[kind]]
     data: dict[str, SecretData] = {}

@@ -16,7 +16,6 @@ from ...base.aliases import Object
 from ...base.errors import Refused
 from ...cluster import names
 from ...cluster.layout import check_layout_is_known, get_layout
-from ...cluster.nodes import spread
 from ...engine.client_access import build_patch_to_block_clients
 from ...k8s.api_server_peers import ApiServerSource, add_current_sources
 from ...k8s.objects import get_annotations
@@ -222,16 +221,13 @@ def prepare_object_to_be_recreated(
 ) -> Object:
     """Return a copy of an object from the backup manifest, ready to be created in the cluster's namespace.
 
-    A StatefulSet gets 0 replicas and relaxed topology spread constraints. A NetworkPolicy is changed to block
-    clients until the restore is finished. The policy also admits this cluster's API server, which may not be
-    the one from the time of the backup.
+    A StatefulSet gets 0 replicas. A NetworkPolicy is changed to block clients until the restore is finished.
+    The policy also admits this cluster's API server, which may not be the one from the time of the backup.
     """
     obj = copy.deepcopy(saved_object)
     obj["metadata"]["namespace"] = journal.namespace
     if obj["kind"] == "StatefulSet":
         obj["spec"]["replicas"] = 0
-        template = obj["spec"]["template"]
-        template["spec"] = spread.relax_spread_constraints(template["spec"])
     if obj["kind"] == "NetworkPolicy":
         obj = add_current_sources(obj, api_server_cidrs)
         patch = build_patch_to_block_clients(obj, journal.backup, api_server_cidrs)

@@ -8,7 +8,7 @@ import secrets
 import time
 from dataclasses import dataclass, field, replace
 
-from ...backups import catalog, manifests
+from ...backups import catalog, manifests, saved_class
 from ...backups.manifests import StoredBackup
 from ...base.aliases import Object, Options
 from ...base.errors import BadInput, Refused, raise_first
@@ -17,6 +17,7 @@ from ...base.reasons import get_hint
 from ...cluster import names
 from ...cluster.broker_names import BROKER_ID
 from ...cluster.model import Observation, Reason
+from ...cluster.moved_broker import raise_if_moved
 from ...cluster.observe import Observer
 from ...cluster.volumes.kept import list_latest_kept_volumes
 from ...cluster.volumes.member_pvcs import is_guard_requested
@@ -28,6 +29,7 @@ from ...engine.volumes.kept_reader import read_cluster_volumes
 from ...k8s.namespaces import read_namespace_uid
 from ...k8s.objects import replace_pod_template
 from ...k8s.openshift import fit_statefulset_to_namespace
+from ...k8s.rbac import table
 from ...k8s.security import describe_security_context_change
 from ...records.journal import DONE, JOURNAL_KEY, CopyChoice, RestoreJournal
 from ...records.manifest import Manifest
@@ -78,6 +80,7 @@ class RestorePlan:
     warnings: tuple[Reason, ...] = ()
     abandoned: RestoreJournal | None = None  # an earlier restore that must be rolled back first
     certificate: CertificatePlan = field(default_factory=CertificatePlan)
+    lost_class: Object | None = None  # the StorageClass to create first
 
 
 def validate_options(ctx: ModuleContext) -> None:
@@ -160,14 +163,18 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     abandoned = None
     if unfinished_journal and _is_superseded(unfinished_journal, backup.id, params):
         abandoned, unfinished_journal = unfinished_journal, None
+    _check_no_second_broker(ctx, manifest, cluster_uid, unfinished_journal)
+    lost_class = None if problem_code else _plan_lost_class(ctx, manifest)
     choices = _find_missing_choices(ctx, manifest, cluster_uid, problem_code, unfinished_journal)
+    choices = choices._replace(missing_class="", storage_class="") if lost_class else choices
     class_name = params["storage_class"] or choices.storage_class
     class_name = unfinished_journal.like.class_name if unfinished_journal else class_name
     manifest = class_change.set_class_in_manifest(manifest, class_name)
     choice = unfinished_journal.like if unfinished_journal else volume_plan.choose_copies(ctx, manifest)
     manifest = volume_plan.apply_choice_of_copies(manifest, choice)
     target = backup_source.read_target_cluster_state(ctx, backup, manifest, unfinished_journal is not None)
-    update_lines = []
+    target = replace(target, storage_class=target.storage_class or lost_class)
+    update_lines = class_change.describe_recreation(lost_class)
     if abandoned:  # its PVCs still count, so the quotas are checked after its rollback
         target = replace(target, quotas=())
         update_lines.append(
@@ -201,6 +208,7 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
             cluster_spec,
             manifest_objects.add_missing_services(manifest, cluster_spec),
             target.statefulset,
+            is_signed=not problem_code,
         )
         manifest = secrets_plan.manifest
         refusals += AddressRepair(ctx.kube, ctx.namespace, ctx.name, journal.replicas, profile).check(
@@ -232,8 +240,29 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
         )
         warnings += (Reason(problem_code, message),)
     plan = replace(plan, confirmed=_has_user_confirmed(ctx, backup.id), abandoned=abandoned)
-    plan = replace(plan, certificate=secrets_plan.certificate)
+    plan = replace(plan, certificate=secrets_plan.certificate, lost_class=lost_class)
     return replace(plan, warnings=(*warnings, *_warn_about_kept_volumes(ctx, plan, statefulset)))
+
+
+def _check_no_second_broker(
+    ctx: ModuleContext, manifest: Manifest, cluster_uid: str, unfinished: RestoreJournal | None
+) -> None:
+    """Raise Refused if this cluster has moved away, unless the backup is that of the move back."""
+    if not (unfinished or (manifest.moved and manifest.cluster.uid != cluster_uid)):
+        raise_if_moved(ctx.kube, ctx.namespace, ctx.name)
+
+
+def _plan_lost_class(ctx: ModuleContext, manifest: Manifest) -> Object | None:
+    """Return the StorageClass that the new volumes need, if it is missing and the backup has its settings."""
+    statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace) or manifest_objects.find_statefulset(
+        manifest
+    )
+    if statefulset is None or manifest.storage_class is None:
+        return None
+    name = ctx.params["storage_class"] or class_change.get_class_name(manifest, statefulset)
+    if lost_class := saved_class.plan_lost_class(ctx.kube, manifest.storage_class, name):
+        ctx.require_permissions(table.MANAGE_STORAGE_CLASS, table.CREATE_STORAGE_CLASS)
+    return lost_class
 
 
 def _find_missing_choices(

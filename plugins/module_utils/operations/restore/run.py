@@ -175,6 +175,8 @@ class Restore(LoopOperation[RestoreState]):
         """Create the loop's observer and executor, and warn about clients that cannot be blocked."""
         ctx, kube, params, plan = self.ctx, self.ctx.kube, self.ctx.params, self.restore_plan
         manifest, journal = plan.manifest, plan.journal
+        if plan.lost_class:
+            kube.apply(plan.lost_class)  # as deploy does, so that it owns the same fields
         mover = backup_source.build_mover_config_for_backup(
             ctx, build_restore_labels(ctx.name, journal.backup), manifest
         )

@@ -20,6 +20,7 @@ from ...cluster import broker_names
 from ...cluster.broker_outage import find_outage
 from ...cluster.managed_broker import Broker
 from ...cluster.model import Observation, Reason
+from ...cluster.moved_broker import check_not_moved
 from ...cluster.observe import Observer
 from ...engine import message_risk, message_watch
 from ...engine.clients.model import NoBrokerRegistered, ProbeDisconnected, ProbeUnusable
@@ -85,8 +86,8 @@ def check_mqtt_service(
     members = build_members(observer, observation, statefulset)
     if broker is None:
         return _check_through_members(ctx, observation, members, None, shards)
-    if losses := check_not_lost(ctx, broker):
-        return MqttStatus([], losses, False)
+    if problems := check_not_moved(ctx.kube, ctx.namespace, ctx.name) or check_not_lost(ctx, broker):
+        return MqttStatus([], problems, False)
     outage = find_outage(ctx.kube, broker) if statefulset["spec"]["replicas"] else None
     if outage and not broker.is_ready:
         return MqttStatus([], [outage], False)

@@ -67,10 +67,10 @@ class OfflineDevice:
         """Use the superuser's password of a new deployment, which a restore keeps."""
         self._login = ManagedBroker(self._members).superuser
 
-    def assert_gets_its_messages(self):
+    def assert_gets_its_messages(self, further=()):
         assert read_mounted_tls_data(self._members) == self.tls_data
         with self._connect(resume=True) as device:
-            wait_until(lambda: set(QUEUED) <= {each[:2] for each in device.received}, seconds=90)
+            wait_until(lambda: {*QUEUED, *further} <= {each[:2] for each in device.received}, seconds=90)
 
 
 class Repository:

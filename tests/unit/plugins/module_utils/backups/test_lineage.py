@@ -66,3 +66,20 @@ def test_retention_keeps_the_backups_taken_before_the_cluster_was_recreated_empt
     history: str, kept: list[int]
 ) -> None:
     assert run_backups(history) == kept
+
+
+@pytest.mark.parametrize(
+    "cluster_uid, moved, index, is_continued",
+    [("old", False, 6, True), ("new", True, 6, True), ("new", False, 6, False), ("old", False, 4, False)],
+    ids=["in place", "moved", "a clone", "with fewer entries"],
+)
+def test_cluster_that_was_restored_from_the_last_backup_continues_its_lineage_unless_it_is_a_clone(
+    cluster_uid: str, moved: bool, index: int, is_continued: bool
+) -> None:
+    def build(name: str, uid: str, commit_index: int) -> Manifest:
+        manifest = build_manifest(source={"claim_uid": name}, fence={"a": commit_index})
+        return replace(manifest, id=name, cluster=replace(manifest.cluster, uid=uid, pvc_uids=(name,)))
+
+    restored, later = replace(build("first", "old", 5), moved=moved), build("second", cluster_uid, index)
+    restored = replace(restored, lineage=lineage.build_lineage(restored, None))
+    assert (lineage.build_lineage(later, restored, is_restored=True).id == "first") is is_continued

@@ -126,3 +126,29 @@ def test_no_volume_is_placed_outside_the_members_required_node_affinity() -> Non
     )
     assert list(affinities) == [0]
     assert pool.items() <= affinities[0]["nodeAffinity"].items() and "n0" not in str(affinities)
+
+
+@pytest.mark.parametrize(
+    "zones, places, is_kept",
+    [
+        ("aabc", "n0 n2 n3", True),
+        ("aabc", "a a b", True),
+        ("aabc", "- - -", True),
+        ("abc", "n0 n1 n2", False),
+        ("abcD", "n0 n1 n2", False),
+        ("aabc", "n0 n0 n3", False),
+        ("aabc", "a b b", False),
+        ("aabc", "n0 a b", False),
+        ("", "- - -", False),
+    ],
+)
+def test_restored_members_keep_a_hard_constraint_only_if_each_has_a_node_and_one_is_spare(
+    zones: str, places: str, is_kept: bool
+) -> None:
+    constraint = spread.build_spread_constraint(HOSTNAME_LABEL, DO_NOT_SCHEDULE, LABELS) | {"minDomains": 3}
+    template = build_pod_on_node(topologySpreadConstraints=[constraint])
+    volumes = [
+        {} if place == "-" else build_pinned_volume(HOSTNAME_LABEL if place[1:] else ZONE_LABEL, place)
+        for place in places.split()
+    ]
+    assert spread.can_keep_hard_constraints(template, build_zoned_nodes(zones), volumes) is is_kept

@@ -67,7 +67,8 @@ class FakeKube:
 
 
 def run_destroy(cluster: FakeKube, check_mode: bool = False) -> Object:
-    params = {"confirm": "pc", "name": "pc", "namespace": "n", "delete_claims": False, "wait_timeout": 5}
+    params = {"confirm": "pc", "name": "pc", "namespace": "n", "wait_timeout": 5}
+    params |= {"delete_claims": False, "purge": False}
     ctx = ModuleContext(params, check_mode)
     ctx.__dict__["kube"] = cluster  # replaces the real API client
     return destroy_cluster(ctx)
