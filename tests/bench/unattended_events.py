@@ -23,7 +23,7 @@ from tests.real.support.power_loss import measure_power_loss
 POD_LABEL = "benchmark"  # a drain evicts only the pods whose label has the namespace's name
 ENTRY_NODE = "node-1"  # the sensors connect to its node port
 DETACH_SECONDS = int(os.environ.get("MOVE_SECONDS", "50"))
-MAX_LOST_SECONDS, MAX_DEAD_NODE_SECONDS = 2, 45
+MAX_LOST_SECONDS, MAX_DEAD_NODE_SECONDS = 0.2, 45
 MOMENTS = random.Random()  # ``--seed`` sets this too
 POWER_CUTS: list[float] = []  # their times explain the messages that they take from the devices
 

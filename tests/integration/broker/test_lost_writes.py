@@ -3,6 +3,7 @@
 """What the broker's pod and ``status`` do when the broker's volume has lost writes."""
 
 import signal
+import time
 
 import pytest
 
@@ -10,6 +11,7 @@ from tests.integration.support.cluster import kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import broker_records, unplanned
 from tests.integration.support.members.messages import Messages
+from tests.integration.support.members.topic_records import create_topic_without_shard
 from tests.integration.support.playbooks import releases
 from tests.integration.support.playbooks.evidence_archive import read_archive
 from tests.integration.support.playbooks.health_cases import read_member_ip
@@ -66,17 +68,36 @@ def test_broker_pod_corrects_consumer_offsets_after_a_power_loss_but_not_after_a
     unplanned.evict(members, POD)
     assert CHECK_LINE not in read_log(members)
     assert_session_gets_only_a_new_message(broker, "after the eviction")
+    check_topic_created_while_the_broker_is_down_keeps_its_messages(members, broker)
+
+
+def check_topic_created_while_the_broker_is_down_keeps_its_messages(members, broker):
+    host = read_member_ip(members, members.wait_for_leaders()["data_0"])
+    with unplanned.expect_restart(members, POD), unplanned.block_new_pods(members, "broker"):
+        kubectl("delete", "pod", POD, "-n", members.namespace)
+        create_topic_without_shard(host, "missed", topic_id="missed")
+        Messages(members).create_shards(["missed"], replicas=1)
+        time.sleep(3)  # the members give up sending the shard
+    assert "shard(s) on the volume" in read_log(members) and CHECK_LINE not in read_log(members)
+    with broker.connect() as client:
+        client.publish_until_accepted("missed", "before")
+    with unplanned.expect_restart(members, POD):
+        unplanned.send_signal(members, POD, signal.SIGKILL)
+    with broker.connect() as client:
+        client.publish_until_accepted("missed", "after")
+        client.subscribe("missed")
+        wait_for_payloads(client, [("missed", "before"), ("missed", "after")])
 
 
 @pytest.mark.parametrize("after_seconds", [0, 5], ids=["new topic", "older topic"])
-def test_broker_power_loss_loses_at_most_two_seconds_of_messages_and_none_published_afterwards(
+def test_broker_power_loss_loses_at_most_a_fifth_of_a_second_of_messages_and_none_published_afterwards(
     members, after_seconds
 ):
     members.play_successfully("deploy")
     broker = ManagedBroker.deploy(members)
     result = measure_power_loss(broker, after_seconds)
     print(result)
-    assert result.skipped == 0 and result.lost_seconds <= 2
+    assert result.skipped == 0 and result.lost_seconds <= 0.2
     broker.restart()
     with broker.connect() as client:
         client.subscribe(result.topic)

@@ -4,8 +4,11 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
+import shutil
+import time
 
 import pytest
 
@@ -14,11 +17,13 @@ from tests.integration.membership.support import KILLED_RUN_OPTIONS, REAL_SERVER
 from tests.integration.support.access.protection import can_delete
 from tests.integration.support.cluster import NAME, XFS, kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.members import unplanned
 from tests.integration.support.members.faults import fill_volume
 from tests.integration.support.members.member_processes import find_volume_mount
 from tests.integration.support.playbooks.backup_runs import create_backup
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete
 from tests.real.support.broker import ManagedBroker
+from tests.real.support.raw_mqtt import RawClient
 from tests.support.messages import mentions
 
 pytestmark = pytest.mark.long
@@ -48,29 +53,50 @@ def is_guarded(members):
     return GUARD in metadata["finalizers"] and "deletionTimestamp" not in metadata
 
 
-def test_growing_the_broker_volume_restarts_the_broker_only_if_the_volume_was_full(members):
+def publish_until_disconnected(broker, fill):
+    """Fill the volume under an MQTT 3.1.1 client, and return how many of its messages were acknowledged."""
+    count = 0
+    with RawClient(broker.address, broker.superuser, "sensor", clean=True) as client:
+        client.publish("large", "first")
+        fill()
+        time.sleep(0 if REAL_SERVER else 1)  # the reference member reserves no space for its next writes
+        with pytest.raises(ConnectionError):
+            for count in range(400):  # more than the space that the real server has reserved for its log
+                client.publish("large", f"{count} {os.urandom(300_000).hex()}")
+    return count
+
+
+def test_broker_with_a_full_volume_stops_loses_no_message_and_returns_when_the_volume_has_grown(members):
     broker = deploy(members, "1Gi")
     pods = read_pod_uids(members)
-    with fill_volume(find_volume_mount(members, POD)):
-        with broker.connect() as client:  # the real server has reserved some space for its log
-            is_refused = any(client.publish("saved/0", os.urandom(400_000).hex()) for _attempt in range(400))
-        assert is_refused or not REAL_SERVER
+    with contextlib.ExitStack() as stack, unplanned.expect_restart(members, POD):
+        folder = find_volume_mount(members, POD)
+        count = publish_until_disconnected(broker, lambda: stack.enter_context(fill_volume(folder)))
+        wait_until(lambda: "waits for free space" in kubectl("logs", POD, "-n", members.namespace))
         check = wait_until(
             lambda: members.run_module("pc_pvc_check"), lambda result: "volume_full" in result["summary"]
         )
         assert len(check["claims"]) == 3 and check["broker_claim"]["claim"] == PVC
         failure = members.play("status", pc_must_pass=True).failure()
         assert failure["reason"] == "volume_full" and "pc_broker_storage_size=2Gi" in failure["hint"]
+        assert any("MiB free" in each["message"] for each in failure["reasons"])
 
         assert POD in members.run_module("pc_pvc_grow", "--check", broker_size="2Gi")["broker_plan"][1]
-        patch = '{"spec":{"resources":{"requests":{"storage":"2Gi"}}}}'
-        kubectl("patch", "pvc", PVC, "-p", patch, "-n", members.namespace)
-        members.play_successfully("broker", pc_broker_storage_size="1Gi")
+        members.play_successfully("expand", pc_broker_storage_size="2Gi")
         assert [name for name, uid in read_pod_uids(members).items() if pods[name] != uid] == [POD]
-        broker.assert_delivers("saved/1")
+    with RawClient(broker.address, broker.superuser, "reader", clean=True) as client:
+        client.subscribe("large")
+        client.publish("large", "last")
+        assert {each.split()[0] for each in client.receive_until("last")} >= set(map(str, range(count)))
 
-    pods = read_pod_uids(members)
-    members.play_successfully("expand", pc_broker_storage_size="3Gi")
+    pods, ballast = read_pod_uids(members), find_volume_mount(members, POD) / "more"
+    with unplanned.expect_restart(members, POD), ballast.open("wb") as file:
+        os.posix_fallocate(file.fileno(), 0, shutil.disk_usage(ballast).free - 8_000_000)
+        wait_until(lambda: "waits for free space" in kubectl("logs", POD, "-n", members.namespace))
+        patch = '{"spec":{"resources":{"requests":{"storage":"3Gi"}}}}'
+        kubectl("patch", "pvc", PVC, "-p", patch, "-n", members.namespace)
+    assert_messages_kept(broker)
+    members.play_successfully("broker", pc_broker_storage_size="1Gi")
     assert read_capacity(members) == "3Gi"
     assert members.run_module("pc_broker", storage_size="4Gi")["changed"]
     assert read_capacity(members) == "4Gi" and read_pod_uids(members) == pods

@@ -7,12 +7,16 @@ from __future__ import annotations
 import contextlib
 import os
 import pathlib
+import re
 import resource
 import signal
 import socket
 import subprocess
 import time
 import typing as t
+
+from ansible_collections.robustmq.placement_center.plugins.module_utils.agent import settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.grpc import Endpoint
 
 from tests.integration.broker.support import run_status
 from tests.integration.support.background import Background
@@ -77,19 +81,20 @@ def measure_restart_of_frozen_server(broker: Broker, is_full: bool) -> float:
 
 
 class SyncWatch(Background):
-    """Measures the longest time between two completed rounds of the script that syncs."""
+    """Measures the longest time between two completed rounds of the agent's syncs."""
 
     def __init__(self, broker: Broker) -> None:
         super().__init__()
-        self._file = find_process(broker) / f"root/dev/shm/lost-writes.{POD}/synced"
+        self._agent = Endpoint(f"{broker.address}:{settings.PORT}")
         self.longest_seconds = 0.0
 
     def run(self) -> None:
-        previous = self._file.stat().st_mtime
+        previous, changed_at = None, time.monotonic()
         while not self.stop_event.wait(0.05):
-            now, latest = time.time(), self._file.stat().st_mtime
-            self.longest_seconds = max(self.longest_seconds, latest - previous, now - latest)
-            previous = latest
+            rounds = re.findall(rb'"sync_rounds"} (\d+)', self._agent.get(settings.METRICS_PATH, 30))
+            self.longest_seconds = max(self.longest_seconds, time.monotonic() - changed_at)
+            if rounds != previous:
+                previous, changed_at = rounds, time.monotonic()
 
 
 def measure_sync_gap_with_full_accept_queue(broker: Broker) -> float:

@@ -31,9 +31,9 @@ def build_topic(
     )
 
 
-def create_topic_without_shard(host: str, name: str) -> None:
+def create_topic_without_shard(host: str, name: str, topic_id: str = "") -> None:
     """Store only the topic's record. ``host`` is the leader of the raft group ``data_0``."""
-    record = build_topic(secrets.token_hex(10), name, created_at=int(time.time()))
+    record = build_topic(topic_id or secrets.token_hex(10), name, created_at=int(time.time()))
     call_grpc(
         host, f"{MQTT}/CreateTopic", encode_field(1, TENANT) + encode_field(2, name) + encode_field(3, record)
     )
