@@ -16,6 +16,7 @@ sections:
       - glossary
       - message_placement
       - unattended
+      - broker_volume
       - gates
       - client_probe
       - content
