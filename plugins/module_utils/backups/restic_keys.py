@@ -78,6 +78,6 @@ class RepositoryKeys:
         )
         result = self.runner.run(task, timeout_seconds=REPOSITORY_TIMEOUT_SECONDS)
         if result.exit_code not in (0, accepted):
-            code, message = mover_output.classify_failure("restic", result.exit_code, result.log)
+            code, message = mover_output.classify_failure(task.program, result.exit_code, result.log)
             raise self.runner.build_job_failure_error(code, f"Job {task.name} failed: {message}")
         return result
