@@ -24,6 +24,7 @@ from ansible_collections.robustmq.placement_center.plugins.doc_fragments import 
     cluster,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base import reasons
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import agent_status
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import mover_output
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import connection, context
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import pod_diagnosis
@@ -196,6 +197,7 @@ def find_codes_in_source() -> set[str]:
     codes = (
         set(pod_diagnosis.CODE_BY_WAITING_REASON.values())
         | {code for code, rule in reasons.RULES.items() if rule.is_stuck}
+        | set(agent_status._TEXT_BY_CODE)
         | set(mover_output.REASON_BY_EXIT_CODE.values())
         | {code for code, _mark in mover_output.RESTIC_ERROR_PATTERNS}
     )
