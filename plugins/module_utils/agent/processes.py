@@ -17,8 +17,9 @@ def start_process(command: list[str], overrides: dict[str, str] | None = None) -
     reader, writer = os.pipe()  # a successful exec closes both
     if (pid := os.fork()) == 0:
         try:
-            for number in (signal.SIGPIPE, signal.SIGXFSZ):  # Python ignores these
-                signal.signal(number, signal.SIG_DFL)
+            for number in signal.valid_signals():  # an exec keeps those that Python or its parent ignores
+                if signal.getsignal(number) is signal.SIG_IGN:
+                    signal.signal(number, signal.SIG_DFL)
             os.execvpe(command[0], command, environment)
         except OSError as error:
             os.write(writer, str(error.errno).encode())
