@@ -25,6 +25,7 @@ TESTS_BY_PACKAGE = {
     "base/spelling": ("tests/integration/playbooks/test_spellings.py",),
     "k8s": ("kubernetes_api", "security", CORE),
     "server": ("health", "log_hold", CORE),
+    "agent": ("broker", "log_hold", "trial", CORE),
     "records": ("tests/integration/deploy/test_earlier_releases.py", "backup", "restore", CORE),
     "cluster": ("health", CORE),
     "cluster/nodes": (NODES,),
