@@ -22,7 +22,7 @@ from ..grpc import CallFailed
 from ..leaders import METADATA, Leaders
 from . import own_shards
 from .private_server import run_with_private_server
-from .shard_ledger import ShardLedger, compute_digest
+from .shard_ledger import Digests, ShardLedger, compute_digest
 
 
 class ShardEnds(t.NamedTuple):
@@ -50,7 +50,7 @@ class ShardCheck:
     def prepare(self, checks_all: bool) -> ShardEnds:
         """Store the offsets of each shard that has none, and return the ends of the checked shards."""
         recorded = self._ledger.read()
-        topics = self._duty.retry(lambda: self._select(set() if checks_all else recorded))
+        topics = self._duty.retry(lambda: self._select(Digests() if checks_all else recorded))
         if not topics:
             return ShardEnds({}, {})
         self._duty.log(f"checking {len(topics)} shard(s) on the volume")
@@ -66,7 +66,7 @@ class ShardCheck:
             return True
         damaged = self._duty.retry(self._find_emptied)
         self._damaged.write(damaged, "wb")
-        self._ledger.write(self._unconfirmed_ends.keys() - damaged, "ab")
+        self._ledger.write((name for name in self._unconfirmed_ends if name not in damaged), "ab")
         self._unconfirmed_ends = {}
         return not damaged
 
@@ -92,18 +92,19 @@ class ShardCheck:
             # With many shards, this limits the share of a processor to 0.2 percent.
             time.sleep(max(interval_seconds, 500 * (time.thread_time() - started_at)))
 
-    def _select(self, skipped: set[bytes]) -> dict[str, str]:
+    def _select(self, skipped: Digests) -> dict[str, str]:
         """Return the topics of the broker's shards that are not skipped, by the shards' names."""
-        member, selected = self._leaders.find(METADATA), set()
+        member, digests = self._leaders.find(METADATA), bytearray()
         self._had_shards = False
         for name, _record in own_shards.list_segments(member):
             self._had_shards = True
             if (digest := compute_digest(name)) not in skipped:
-                selected.add(digest)
+                digests += digest
+        selected = Digests(bytes(digests))
         listed = own_shards.list_shards(member) if selected else ()
         return {name: topic for name, topic, _record in listed if compute_digest(name) in selected}
 
-    def _read_ends(self, port: int, topics: dict[str, str], recorded: set[bytes]) -> dict[str, int]:
+    def _read_ends(self, port: int, topics: dict[str, str], recorded: Digests) -> dict[str, int]:
         member, broker = self._leaders.find(METADATA), self._duty.pod.connect(port)
         records = (record for name, _topic, record in own_shards.list_shards(member) if name in topics)
         update_cache(self._duty, (CacheUpdate(Resource.SHARD, record) for record in records), port)

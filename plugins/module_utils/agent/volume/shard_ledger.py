@@ -4,9 +4,11 @@
 
 from __future__ import annotations
 
+import bisect
 import contextlib
 import pathlib
 import typing as t
+from array import array
 from hashlib import blake2b
 
 DIGEST_BYTES = 8
@@ -18,18 +20,33 @@ def compute_digest(name: str) -> bytes:
     return blake2b(name.encode(), digest_size=DIGEST_BYTES).digest()
 
 
+class Digests:
+    """A set of entries that takes a tenth of the memory of ``set``."""
+
+    def __init__(self, data: bytes = b"") -> None:
+        self._numbers = array("Q", sorted(array("Q", data[: len(data) - len(data) % DIGEST_BYTES])))
+
+    def __len__(self) -> int:
+        return len(self._numbers)
+
+    def __contains__(self, digest: bytes) -> bool:
+        number = array("Q", digest)
+        index = bisect.bisect_left(self._numbers, number[0])
+        return self._numbers[index : index + 1] == number
+
+
 class ShardLedger:
     """A missing entry only causes work at the next start, so a file that cannot be used counts as empty."""
 
     def __init__(self, path: pathlib.Path) -> None:
         self._path = path
 
-    def read(self) -> set[bytes]:
+    def read(self) -> Digests:
         """Return the entries."""
         data = b""
         with contextlib.suppress(OSError), self._path.open("rb") as file:
             data = file.read(MAX_BYTES)
-        return {data[start : start + DIGEST_BYTES] for start in range(0, len(data), DIGEST_BYTES)}
+        return Digests(data)
 
     def write(self, names: t.Iterable[str], mode: t.Literal["wb", "ab"]) -> None:
         """Replace the entries, or append to them."""
