@@ -2,6 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The program that runs as the first process of a server's container. It uses only the standard library."""
 
+# pylint: disable=useless-import-alias
+
 import typing as t
 
 # When Ansible packs a module, it includes only files that are imported somewhere. ``render.agent_code`` reads

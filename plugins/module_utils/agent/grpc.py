@@ -2,6 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Calls one server over gRPC-Web or its admin API, with a deadline and a bounded reply."""
 
+# ``_request`` closes its connection through an ExitStack, which pylint does not follow.
+# pylint: disable=contextmanager-generator-missing-cleanup
+
 from __future__ import annotations
 
 import contextlib
