@@ -223,6 +223,7 @@ class ActionModule(ActionBase):
         specs = self._catalog.load_role_options(role)
         given = {name: value for name, value in variables.items() if name in specs}
         _reject_huge_values(given)
+        given = variable_sources.use_defining_keys(given, self._task, variables)
         evaluator = evaluation.Evaluator(self._templar, self._loader, variables)
         is_validated = getattr(parent, "_should_validate", True)
         read_names = self._catalog.list_read_by_role(role, evaluator, is_validated)

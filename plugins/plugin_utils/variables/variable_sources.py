@@ -51,6 +51,36 @@ def find_source(loader: t.Any, key: object, value: object) -> Source:
     return Source()
 
 
+def use_defining_keys(
+    given: dict[str, t.Any], task: t.Any, variables: t.Mapping[str, t.Any]
+) -> dict[str, t.Any]:
+    """Return a role's variables with the keys of the definitions that have set them.
+
+    Before ansible-core 2.19, only its key locates a number. Merged variables keep the key of the default.
+    """
+    if Origin is not None:
+        return given
+    definitions = (
+        variables["hostvars"].raw_get(variables["inventory_hostname"]),
+        task.get_play().get_vars(),
+        task.get_vars(),
+        *(role.get_role_params() for role in task.get_dep_chain() or ()),
+    )
+    keys = {
+        key: key
+        for each in definitions
+        for key in each
+        if key in given and _is_same_number(each[key], given[key])
+    }
+    return {keys.get(name, name): value for name, value in given.items()}
+
+
+def _is_same_number(one: object, other: object) -> bool:
+    return (
+        isinstance(one, int) and isinstance(other, int) and one == other
+    )  # comparing a secret would decrypt it
+
+
 def _find_position(item: object) -> tuple[str | None, int | None, int | None]:
     """Return the file, line and column that Ansible has recorded for a parsed item."""
     if Origin is None:
