@@ -76,9 +76,8 @@ def use_defining_keys(
 
 
 def _is_same_number(one: object, other: object) -> bool:
-    return (
-        isinstance(one, int) and isinstance(other, int) and one == other
-    )  # comparing a secret would decrypt it
+    """Return whether both values are the same integer. Comparing other values could decrypt a secret."""
+    return isinstance(one, int) and isinstance(other, int) and one == other
 
 
 def _find_position(item: object) -> tuple[str | None, int | None, int | None]:
