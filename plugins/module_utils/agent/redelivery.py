@@ -29,7 +29,7 @@ RETURN_SECONDS = 2.0  # how late the duty can learn that a client has returned
 MAX_LOOKS = 4000  # that wait for their time
 MAX_POSITIONS = 5000  # that are remembered
 DECOY_SECONDS = 90  # other clients can stall the broker's deliveries for 20 s each
-REST_FACTOR = 5  # the pause after a look, relative to the processor time that it took
+REST_FACTOR = 5  # the pause after reading the positions, relative to the processor time used
 
 
 class _Position(t.NamedTuple):

@@ -39,7 +39,7 @@ ROUND_SECONDS = 0.3
 MAX_SINGLE_LOOKUPS = 100  # for more sessions, one list from raft is faster
 LIST_SECONDS, RAFT_RETRY_SECONDS = 60, 10
 EARLY_EVENTS = 500  # clients can connect before this duty's first look
-REST_FACTOR = 100  # the pause after a look at the sockets, relative to the processor time that it took
+REST_FACTOR = 100  # the pause after reading the sockets, relative to the processor time used
 
 
 class CrashedSessions(Duty):
@@ -155,7 +155,7 @@ class CrashedSessions(Duty):
             return True
         if not is_complete:
             return False
-        # The broker has closed the connection, but takes the session offline only when a member tells it to.
+        # The broker has closed the connection, but takes the session offline only on a member's request.
         try:
             sessions, is_complete = self._list("session", key)
         except CallFailed:  # this list has the last wills, which an older cluster stores on a member

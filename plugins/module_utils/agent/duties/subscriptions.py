@@ -33,7 +33,7 @@ PROBE = "placement-center-agent"  # the client ID and the filter of the test sub
 UNREACHABLE = (
     "the members cannot reach the broker, so new subscriptions stay inactive; run the broker playbook"
 )
-ECHO_SECONDS = 0.3  # a member tells the broker of a write after it has stored it
+ECHO_SECONDS = 0.3  # a member sends a write to the broker after storing it
 POLL_SECONDS = 0.9  # an endpoint keeps its connection for a second
 LATE_EVENTS = 500
 MAX_WRITES_PER_ROUND = 50  # so that the broker's list is still current at the last write

@@ -119,7 +119,7 @@ def test_the_end_of_a_replaced_connection_changes_nothing(fleet):
     assert fleet.list_offline() == [] and fleet.sessions["device"]["connection_id"] == 2
 
 
-def test_a_disconnected_client_goes_offline_although_no_member_tells_the_broker(fleet):
+def test_a_disconnected_client_goes_offline_although_no_member_notifies_the_broker(fleet):
     client = fleet.connect("device")
     fleet.list_offline()
     client.close()
