@@ -7,6 +7,8 @@ breaking_changes:
     broker's statistics from its Prometheus metrics instead.
 security_fixes:
   - broker - a subscription to ``#`` no longer delivers other clients' last wills, user names and addresses.
+minor_changes:
+  - broker - on a cluster with member Services, the broker gets the Service ``broker-member-101``. Run ``broker`` once; this change needs no restart.
 bugfixes:
   - >-
     broker - a subscriber that crashes, loses its link, or disconnects while a member is down keeps its messages, including the one that was on its way.

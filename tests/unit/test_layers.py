@@ -65,6 +65,7 @@ IO_FILES = {
     "base.progress",
     "base.wait",
     "broker.bulk_writes",
+    "broker.address",
     "broker.deployment",
     "broker.findings",
     "broker.listeners.services",

@@ -28,6 +28,7 @@ from ..render.redacted_diff import build_diff
 from ..render.writes import apply_changes
 from ..server.mqtt_records import PUBLISHED_LOGIN
 from . import findings, plan
+from .address import plan_address
 from .listeners.services import plan_services
 from .members import Members
 from .messages import shared_subscriptions
@@ -92,8 +93,16 @@ class Deployment(BrokerOperation):
             for reason in findings.check_published_password(members.mqtt):  # clients may use that password
                 raise reason.to_error()
         image = _choose_image(ctx, members, current)
+        self._address = plan_address(ctx, members, settings)
         self._changes = plan.plan_objects(
-            members, settings, self._login.login, self.overrides, self.adopts, self.size, image
+            members,
+            settings,
+            self._login.login,
+            self.overrides,
+            self.adopts,
+            self.size,
+            image,
+            bool(self._address.service),
         )
         self._differing = [change for change in self._changes if change.action != "unchanged"]
         self._desired = Broker(self._changes[-1].dry_run_result, None)
@@ -151,6 +160,7 @@ class Deployment(BrokerOperation):
                 f"{each.action} {each.desired['kind']} {each.desired['metadata']['name']}"
                 for each in self._differing
             ),
+            *self._address.describe(),
             *self._reclaim_lines,
             *lifecycle.describe_new_agent(self._current),
             *self._pod.lines,
@@ -197,6 +207,7 @@ class Deployment(BrokerOperation):
         _keep_stopped(self._changes[-1], self._volume)
         with lifecycle.scale_up_on_error(ctx, members, prepared):
             apply_changes(ctx.kube, self._differing, force=True)
+            self._address.carry_out(ctx)
             self._volume.carry_out(ctx)
             _set_login(ctx, members, self._login)
         lifecycle.start(ctx, members, prepared)
@@ -207,6 +218,7 @@ class Deployment(BrokerOperation):
             resize.write_objects(ctx, self._current, self._changes)
         else:
             apply_changes(ctx.kube, self._differing, force=True)
+        self._address.carry_out(ctx)
         _set_login(ctx, self.members, self._login)
         if self._login.revoked and require_broker(ctx, name).is_restart_due:  # a client has come meanwhile
             self.steps.append(lifecycle.describe_restart(name))

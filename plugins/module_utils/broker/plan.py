@@ -59,6 +59,7 @@ def plan_objects(
     adopt: bool = False,
     size: str = "",
     image: str = "",
+    has_fixed_address: bool = False,
 ) -> list[ObjectChange]:
     """Return the change to each object except the clients' Services, with the StatefulSet last.
 
@@ -105,7 +106,7 @@ def plan_objects(
         builder.build_network_policy(
             network.is_egress_restricted(policies, replace(cluster, name=settings.name))
         ),
-        builder.build_headless_service(),
+        builder.build_headless_service(has_fixed_address),
         statefulset,
     ]
     return [dry_run_object(kube, obj, cluster.name, adopt) for obj in objects]

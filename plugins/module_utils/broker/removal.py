@@ -10,6 +10,7 @@ from ..base.wait import Waiter
 from ..cluster import broker_names, broker_service
 from ..cluster.broker_names import BROKER_ID, BROKER_LABEL, is_managed
 from ..cluster.managed_broker import find_managed_broker
+from ..cluster.member_addresses import format_service_name
 from ..engine.clients import broker_pod
 from ..engine.context import ModuleContext
 from ..engine.pod_termination import wait_until_pods_are_gone
@@ -29,7 +30,8 @@ def find_objects(ctx: ModuleContext) -> list[Object]:
     """Return the managed broker's objects in the order of deletion. Its Secrets are never deleted."""
     objects = []
     for name in list_possible_broker_names(ctx.name):
-        services = [("Service", each) for each in broker_service.list_service_names(name)]
+        names = (*broker_service.list_service_names(name), format_service_name(name, BROKER_ID))
+        services = [("Service", each) for each in names]
         kinds = [("StatefulSet", name), *services, ("NetworkPolicy", name)]
         for kind, object_name in (*kinds, ("Service", f"{name}-headless"), ("ConfigMap", name)):
             obj = ctx.kube.get(kind, object_name, ctx.namespace)

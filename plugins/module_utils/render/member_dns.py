@@ -94,23 +94,27 @@ def publish_addresses(
     :param wait_for_caches: the names have resolved to other addresses, so wait until no cache has those.
     :raises TimedOut: Kubernetes did not publish the DNS records.
     """
-    namespace, headless_name = cluster.namespace, cluster.headless_service_name
-    existing = read_services(kube, namespace, cluster.name)
+    existing = read_services(kube, cluster.namespace, cluster.name)
     services = {
         ordinal: existing.get(ordinal) or kube.create(service)
         for ordinal, service in member_services.build_services(
             cluster, engine_ports, existing.values()
         ).items()
     }
-    headless = kube.get("Service", headless_name, namespace)
-    if headless and not member_services.has_no_selector(headless):  # an apply keeps other managers' fields
-        patch = partial(kube.merge_patch, "Service", namespace, headless_name)
-        write_unless_edited(kube, headless, {"spec": {"selector": None}}, patch)
-
-    _write_dns_records(kube, cluster, services, wait_for_caches)
+    remove_selector(kube, cluster)
+    write_dns_records(kube, cluster, services, wait_for_caches)
     if wait_for_caches:
         wait_for_dns_caches(log)
-        _write_dns_records(kube, cluster, services, False)
+        write_dns_records(kube, cluster, services, False)
+
+
+def remove_selector(kube: Kube, cluster: ClusterSpec) -> None:
+    """Leave the headless Service's DNS records to its Endpoints. An apply keeps other managers' fields."""
+    namespace, name = cluster.namespace, cluster.headless_service_name
+    headless = kube.get("Service", name, namespace)
+    if headless and not member_services.has_no_selector(headless):
+        patch = partial(kube.merge_patch, "Service", namespace, name)
+        write_unless_edited(kube, headless, {"spec": {"selector": None}}, patch)
 
 
 def wait_for_dns_caches(log: Log) -> None:
@@ -119,7 +123,7 @@ def wait_for_dns_caches(log: Log) -> None:
     Waiter(DNS_CACHE_SECONDS).sleep(DNS_CACHE_SECONDS)
 
 
-def _write_dns_records(
+def write_dns_records(
     kube: Kube, cluster: ClusterSpec, services: dict[int, Object], is_switching: bool
 ) -> None:
     """Write the Endpoints, and wait until the EndpointSlices have these records and no others."""

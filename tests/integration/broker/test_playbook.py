@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
 from tests.integration.membership.support import REAL_SERVER
@@ -77,6 +79,29 @@ def test_broker_playbook_is_idempotent_rejects_bad_input_and_accepts_special_pas
     members.play_successfully("broker", **account)
     for topic in topics:
         broker.assert_delivers(topic)
+
+
+def test_a_running_broker_gets_a_fixed_address_without_a_restart_and_keeps_it_in_a_new_pod(members):
+    def list_addresses():
+        selector = "--selector=kubernetes.io/service-name=broker-headless"
+        path = "--output=jsonpath={.items[*].endpoints[*].addresses[*]}"
+        return kubectl("get", "endpointslices", selector, path, "-n", members.namespace).split()
+
+    members.play_successfully("deploy")
+    broker, scope = ManagedBroker.deploy(members), ("-n", members.namespace)
+    assert list_addresses() == [members.get("service", "broker-member-101")["spec"]["clusterIP"]]
+    pod = members.get("pod", POD)
+    earlier = {"spec": {"selector": members.get("statefulset", "broker")["spec"]["selector"]["matchLabels"]}}
+    kubectl("patch", "service", "broker-headless", "--patch", json.dumps(earlier), *scope)
+    kubectl("delete", "service", "broker-member-101", *scope)
+    wait_until(lambda: list_addresses() == [pod["status"]["podIP"]])
+
+    members.play_successfully("broker")
+    assert members.get("pod", POD)["metadata"]["uid"] == pod["metadata"]["uid"]
+    assert members.play_successfully("broker").changed == 0
+    broker.restart()
+    broker.assert_delivers("created after the restart")
+    assert list_addresses() == [members.get("service", "broker-member-101")["spec"]["clusterIP"]]
 
 
 def test_broker_playbook_adopts_a_user_installed_broker_and_replaces_its_default_password(members, tmp_path):

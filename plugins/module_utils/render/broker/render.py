@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from ...base.aliases import Object
 from ...cluster import broker_names, broker_service, names, object_defaults, sizing
 from ...cluster.broker_names import BROKER_ID, BROKER_LABEL, BrokerSettings
+from ...cluster.member_addresses import format_service_name
 from ...cluster.server_files import TLS_DIR
 from ...k8s.security import CONTAINER_SECURITY_CONTEXT
 from ...server.listeners import parse_pod_ports
@@ -66,9 +67,26 @@ class BrokerObjects:
         labels = fields.get("labels", {}) | service["metadata"]["labels"]
         return broker_service.replace_fields(service, service_type, {**fields, "labels": labels})
 
-    def build_headless_service(self) -> Object:
-        """Return the Service that gives the pod its DNS name."""
-        spec = {"clusterIP": "None", "publishNotReadyAddresses": True, "selector": self.selector}
+    def build_address_service(self) -> Object:
+        """Return the Service through which the members reach the broker, also before the pod is Ready."""
+        numbers = {"grpc": self.cluster.profile.grpc_port, "engine": ENGINE_PORT}
+        ports = [
+            {"name": name, "port": port, "targetPort": port, "protocol": "TCP"}
+            for name, port in numbers.items()
+        ]
+        spec = {
+            "type": "ClusterIP",
+            "publishNotReadyAddresses": True,
+            "selector": self.selector,
+            "ports": ports,
+        }
+        return self._build("v1", "Service", format_service_name(self.settings.name, BROKER_ID), spec=spec)
+
+    def build_headless_service(self, has_fixed_address: bool) -> Object:
+        """Return the Service that gives the pod its DNS name. A fixed address comes from its Endpoints."""
+        spec: Object = {"clusterIP": "None", "publishNotReadyAddresses": True}
+        if not has_fixed_address:
+            spec["selector"] = self.selector
         return self._build("v1", "Service", f"{self.settings.name}-headless", spec=spec)
 
     def build_network_policy(self, is_egress_restricted: bool) -> Object:
