@@ -7,3 +7,5 @@ breaking_changes:
     ``kubectl drain`` commands. If you exclude the members' ports from a service mesh, add the agent's port 1229.
 minor_changes:
   - status - The warning ``duty_failed`` names a duty of the agent that has failed or hangs, in a member's or the broker's pod.
+  - >-
+    monitoring - Prometheus scrapes the agents, and the new alert ``PlacementCenterDutyFailed`` fires for such a duty. Run ``monitoring`` again to get both.

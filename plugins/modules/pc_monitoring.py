@@ -11,7 +11,7 @@ short_description: Plan or apply the Prometheus and Grafana objects for a cluste
 version_added: "0.2.0"
 author: The robustmq.placement_center developers (!UNKNOWN)
 description:
-  - Builds PodMonitors, a PrometheusRule, a ConfigMap with a Grafana dashboard, a NetworkPolicy for the
+  - Builds PodMonitors, a PrometheusRule, a ConfigMap with a Grafana dashboard, NetworkPolicies for the
     scraper, and two Leases that record the last backup and the last restore test.
   - Tests every write as a server-side dry run, and returns the objects that differ. The module changes
     nothing in the cluster unless O(apply=true).

@@ -96,7 +96,7 @@ def test_prometheus_operator_loads_the_alert_rules_and_later_runs_keep_them_and_
 
         account.grant(cluster_role)
         assert not has_warning(run_monitoring(), "pc_monitoring_labels")
-        monitors = [f"{NAME}-members", f"{NAME}-status"]
+        monitors = [f"{NAME}-{suffix}" for suffix in ("agents", "broker-agent", "members", "status")]
         loaded = wait_until(
             lambda: read_generated_config(prometheus_stack),
             lambda config: config[0] and config[1] == monitors,
@@ -132,11 +132,12 @@ def check_one_run_admits_the_scraper_to_the_members_and_the_pushgateway(
         "No action is needed"
         in cluster.play_successfully("monitoring", quick=False, pc_http_clients=peers).output
     )
-    for suffix, main_name, port in (
-        ("monitoring", NAME, 58080),
-        ("metrics-scrapers", f"{NAME}-metrics", 9091),
+    for suffix, main_name, numbers in (
+        ("monitoring", NAME, (58080, 1229)),
+        ("metrics-scrapers", f"{NAME}-metrics", (9091,)),
     ):
         policy, main = (cluster.get("networkpolicy", name) for name in (f"{NAME}-{suffix}", main_name))
         assert policy["spec"]["podSelector"] == main["spec"]["podSelector"]
-        assert policy["spec"]["ingress"] == [{"from": peers, "ports": [{"port": port, "protocol": "TCP"}]}]
+        ports = [{"port": number, "protocol": "TCP"} for number in numbers]
+        assert policy["spec"]["ingress"] == [{"from": peers, "ports": ports}]
         assert policy["metadata"]["ownerReferences"][0]["uid"] == main["metadata"]["uid"]

@@ -134,6 +134,8 @@ def test_monitoring_playbook_manages_prometheus_operator_objects_with_the_docume
         "last-drill",
         "monitoring",
         "members",
+        "agents",
+        "broker-agent",
         "status",
         "alerts",
         "dashboard",
@@ -141,7 +143,7 @@ def test_monitoring_playbook_manages_prometheus_operator_objects_with_the_docume
     assert all(obj["metadata"]["labels"]["release"] == "stack" for obj in created.values())
     assert "{{ $labels.pod }}" in json.dumps(created["alerts"]["spec"])
     (rule,) = created["monitoring"]["spec"]["ingress"]
-    assert rule["ports"] == [{"port": 58080, "protocol": "TCP"}] and len(rule["from"]) == 1
+    assert [each["port"] for each in rule["ports"]] == [58080, 1229] and len(rule["from"]) == 1
     assert not run_monitoring(cluster, **settings).changed
     assert cluster.play("deploy", pc_replicas=1, **V0_4).exit_code == 0
     assert read_objects(cluster, ALL_KINDS) == created

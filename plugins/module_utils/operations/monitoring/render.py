@@ -8,12 +8,14 @@ import json
 import re
 import typing as t
 
+from ...agent.settings import METRICS_PATH
 from ...base.aliases import Object
 from ...cluster import names
 from ...cluster.names import MONITORING_LABEL
+from ...render import agent
 from ..schedule.render import METRICS_LABEL
 from .dashboard import build_dashboard
-from .rules import MEMBERS_JOB, build_rule_groups
+from .rules import AGENTS_JOB, MEMBERS_JOB, build_rule_groups
 from .target import Target
 
 SCRAPE_INTERVAL = "30s"
@@ -36,11 +38,14 @@ class ObjectKey(t.NamedTuple):
 
 BACKUP_LEASE, DRILL_LEASE = ObjectKey("Lease", "last-backup"), ObjectKey("Lease", "last-drill")
 POLICY = ObjectKey("NetworkPolicy", names.MONITORING_POLICY_SUFFIX)
+BROKER_POLICY = ObjectKey("NetworkPolicy", "broker-scrapers")
 PUSHGATEWAY_POLICY = ObjectKey("NetworkPolicy", "metrics-scrapers")
 MEMBERS_MONITOR, STATUS_MONITOR = ObjectKey("PodMonitor", "members"), ObjectKey("PodMonitor", "status")
+AGENTS_MONITOR, BROKER_MONITOR = ObjectKey("PodMonitor", "agents"), ObjectKey("PodMonitor", "broker-agent")
 RULES, DASHBOARD = ObjectKey("PrometheusRule", "alerts"), ObjectKey("ConfigMap", "dashboard")
-COMMON_KEYS = (BACKUP_LEASE, DRILL_LEASE, POLICY, PUSHGATEWAY_POLICY)
-OPERATOR_KEYS = (MEMBERS_MONITOR, STATUS_MONITOR, RULES, DASHBOARD)  # plain files replace these
+COMMON_KEYS = (BACKUP_LEASE, DRILL_LEASE, POLICY, BROKER_POLICY, PUSHGATEWAY_POLICY)
+# Plain files replace these.
+OPERATOR_KEYS = (MEMBERS_MONITOR, AGENTS_MONITOR, BROKER_MONITOR, STATUS_MONITOR, RULES, DASHBOARD)
 
 
 class ScrapeJob(t.NamedTuple):
@@ -83,14 +88,14 @@ def list_peers(policy: Object) -> list[Object]:
 
 
 def build_policy(
-    target: Target, key: ObjectKey, main_policy: Object, scrapers: t.Sequence[Object], port: int
+    target: Target, key: ObjectKey, main_policy: Object, scrapers: t.Sequence[Object], *ports: int
 ) -> Object:
-    """Return a NetworkPolicy that admits the scrapers to a port of the pods that ``main_policy`` protects.
+    """Return a NetworkPolicy that admits the scrapers to ports of the pods that ``main_policy`` protects.
 
     Alone, the new policy would block all other traffic to those pods. The main policy therefore owns the new
     one, and Kubernetes deletes both together.
     """
-    rule = {"from": list(scrapers), "ports": [{"port": port, "protocol": "TCP"}]}
+    rule = {"from": list(scrapers), "ports": [{"port": port, "protocol": "TCP"} for port in ports]}
     spec = {
         "podSelector": main_policy["spec"]["podSelector"],
         "policyTypes": ["Ingress"],
@@ -111,6 +116,11 @@ def _list_scrape_jobs(target: Target) -> dict[ObjectKey, ScrapeJob]:
         jobs[MEMBERS_MONITOR] = ScrapeJob(
             target.member_labels, target.metrics_port_name, target.metrics_path, labels
         )
+    if target.broker_pvc:  # a pod that has no agent yet has no port with this name, and is not scraped
+        labels = {"job": AGENTS_JOB, "statefulset": target.name}
+        broker_labels = names.build_selector_labels(target.broker_name)
+        jobs[AGENTS_MONITOR] = ScrapeJob(target.member_labels, agent.NAME, METRICS_PATH, labels)
+        jobs[BROKER_MONITOR] = ScrapeJob(broker_labels, agent.NAME, METRICS_PATH, labels)
     return jobs
 
 

@@ -22,6 +22,7 @@ from .target import STATUS_MAX_AGE_SECONDS, Target
 RUNBOOK_PAGE = "docs/docsite/rst/alerts.rst"  # relative to the installed collection
 ALERT_PREFIX = "PlacementCenter"
 MEMBERS_JOB = "placement-center-members"  # the ``job`` label of the server's own metrics
+AGENTS_JOB = "placement-center-agents"
 
 HOUR_SECONDS, DAY_SECONDS = 3600, 86400
 MEMBER_SETTLE_SECONDS = 180  # a leader can take 140 s to reconnect to a restarted member
@@ -217,6 +218,13 @@ def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
             "3m",  # an old broker can need two minutes to restart
             _unless(f"max({ready}) == 0", hibernating, _query_operation_running(target)),
             "the broker is not Ready, so MQTT clients cannot connect.",
+        )
+        yield Alert(
+            "DutyFailed",
+            "warning",
+            "5m",
+            f"min by (pod, duty) ({target.select('placement_center_agent_duty_working')}) == 0",
+            "the duty {{ $labels.duty }} of the agent in pod {{ $labels.pod }} does not work.",
         )
     stalled = f"min({target.query_status('messages_flow')}) == 0"
     yield Alert(
@@ -416,4 +424,8 @@ def _query_silent_sources(target: Target) -> dict[str, str]:
     if target.metrics_path:
         scraped = target.select("up", f'job="{MEMBERS_JOB}"')
         queries["members"] = _unless(f"{_query_ready(target)} > 0", f"{scraped} == 1")
+    if target.broker_pvc:
+        is_ready = target.select_in_namespace("kube_pod_status_ready", 'condition="true"')
+        scraped = target.select("up", f'job="{AGENTS_JOB}"')
+        queries["agents"] = f"{scraped} == 0 and on (pod) {is_ready} == 1"
     return queries

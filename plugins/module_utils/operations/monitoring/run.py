@@ -9,6 +9,7 @@ import typing as t
 
 from ansible.module_utils.common.yaml import HAS_YAML, yaml_dump
 
+from ...agent.settings import PORT as AGENT_PORT
 from ...base.aliases import Object
 from ...base.errors import BadInput, FieldConflict, MissingLibrary, Refused
 from ...base.local_files import write_atomically
@@ -22,6 +23,7 @@ from ...engine.operation import Operation, Plan, run_operation
 from ...k8s.client import require_statefulset
 from ...k8s.objects import strip_server_fields
 from ...records.names import list_possible_broker_names
+from ...render.network import list_http_ports
 from ...server.profiles import Profile
 from ...server.shards import has_message_storage
 from ..schedule.render import PUSHGATEWAY_PORT
@@ -100,7 +102,7 @@ def _build_objects_and_files(
         statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
         profile = ctx.choose_server_profile(statefulset)
         target = _build_target(ctx, statefulset, profile)
-        desired = _build_leases(ctx, target, existing, warnings) | _build_policy(ctx, target, profile)
+        desired = _build_leases(ctx, target, existing, warnings) | _build_policies(ctx, target, profile)
         gateway_policy = ctx.kube.get("NetworkPolicy", names.get_pushgateway_name(ctx.name), ctx.namespace)
         desired |= _build_pushgateway_policy(ctx, target, gateway_policy)
         if dest:
@@ -183,15 +185,21 @@ def _build_leases(
     return {key: render.build_lease(target, key, times.get(key), existing.get(key)) for key in keys}
 
 
-def _build_policy(ctx: ModuleContext, target: Target, profile: Profile) -> dict[ObjectKey, Object]:
-    """Return the scraper's NetworkPolicy; nothing if no metrics exist or the cluster has no policy."""
+def _build_policies(ctx: ModuleContext, target: Target, profile: Profile) -> dict[ObjectKey, Object]:
+    """Return a NetworkPolicy for the scraper alongside each policy of the members and the managed broker."""
     if not target.metrics_path or not profile.http_port:
         return {}
-    policy = ctx.kube.get("NetworkPolicy", ctx.name, ctx.namespace)
-    if not policy or "Ingress" not in (policy["spec"].get("policyTypes") or ()):
-        return {}
-    scrapers = choose_scrapers(ctx.kube, ctx.params["http_clients"])
-    return {render.POLICY: render.build_policy(target, render.POLICY, policy, scrapers, profile.http_port)}
+    protected = {render.POLICY: (ctx.name, list_http_ports(profile))}
+    if target.broker_pvc:
+        protected[render.BROKER_POLICY] = (target.broker_name, [AGENT_PORT])
+    policies = {}
+    for key, (name, ports) in protected.items():
+        policy = ctx.kube.get("NetworkPolicy", name, ctx.namespace)
+        is_ours = policy and (key == render.POLICY or broker_names.is_managed(policy, ctx.name))
+        if policy and is_ours and "Ingress" in (policy["spec"].get("policyTypes") or ()):
+            scrapers = choose_scrapers(ctx.kube, ctx.params["http_clients"])
+            policies[key] = render.build_policy(target, key, policy, scrapers, *ports)
+    return policies
 
 
 def _build_pushgateway_policy(

@@ -45,10 +45,14 @@ class Target:
         """Return a selector for a metric that has the labels ``namespace`` and ``statefulset``."""
         return self.select_in_namespace(metric, f'statefulset="{self.name}"', *matchers)
 
+    @property
+    def broker_name(self) -> str:
+        """The name of the broker's StatefulSet, which its PVC's name contains; empty like ``broker_pvc``."""
+        return self.broker_pvc.partition("-")[2].rpartition("-")[0]
+
     def select_broker(self, metric: str) -> str:
-        """Return a selector for a metric of the broker's StatefulSet, which its PVC's name contains."""
-        name = self.broker_pvc.partition("-")[2].rpartition("-")[0]
-        return self.select_in_namespace(metric, f'statefulset="{name}"')
+        """Return a selector for a metric of the broker's StatefulSet."""
+        return self.select_in_namespace(metric, f'statefulset="{self.broker_name}"')
 
     def select_status(self, metric: str, *matchers: str) -> str:
         """Return a selector for a metric of ``status`` and ``fleet``, from all sources and of any age."""

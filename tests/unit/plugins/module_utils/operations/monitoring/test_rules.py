@@ -402,6 +402,24 @@ def test_broker_down_alert_fires_for_an_unready_broker_except_during_hibernation
     assert_alerts_fire(changes | ready, expected, tmp_path, target)
 
 
+DUTY_WORKING = format_status_series("agent_duty_working", pod="broker-101", duty="lost-writes")
+AGENT_UP = format_series("up", statefulset="pc", job=rules.AGENTS_JOB, pod="broker-101")
+POD_READY = format_series("kube_pod_status_ready", pod="broker-101", condition="true")
+
+
+@pytest.mark.parametrize(
+    "changes, expected",
+    [
+        ({DUTY_WORKING: during(0, 1)}, "DutyFailed"),
+        ({DUTY_WORKING: during(0, 1, 3), AGENT_UP: during(0, 1), POD_READY: during(0, 1)}, ""),
+        ({AGENT_UP: always(0), POD_READY: always(1)}, "MonitoringSilent"),
+    ],
+    ids=["a duty fails", "a short failure and a pod that is down", "the agent is not scraped"],
+)
+def test_agent_alerts_fire_only_for_a_lasting_problem(changes, expected, tmp_path):
+    assert_alerts_fire(changes, expected, tmp_path, dataclasses.replace(TARGET, broker_pvc="data-broker-101"))
+
+
 @pytest.mark.parametrize("scenario", SCENARIOS)
 def test_each_simulated_cluster_scenario_fires_its_own_prometheus_alerts_and_no_others(
     scenario: str, tmp_path: pathlib.Path
