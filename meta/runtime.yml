@@ -122,7 +122,5 @@ plugin_routing:
       action_plugin: robustmq.placement_center.pc_partition_step
     pc_scale:
       action_plugin: robustmq.placement_center.pc_partition_step
-    pc_schedule:
-      action_plugin: robustmq.placement_center.pc_history
     pc_stage:
       action_plugin: robustmq.placement_center.pc_partition_step

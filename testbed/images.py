@@ -46,8 +46,6 @@ class Release:
 
 
 PUSHGATEWAY_IMAGE = "docker.io/prom/pushgateway:v1.11.3"
-# This name has no tag. execution_environment.py derives each tag from the image's content.
-EXECUTION_ENVIRONMENT_IMAGE = "docker.io/robustmq-testbed/execution-environment"
 
 _REPOSITORY = "docker.io/robustmq/placement-center"
 _FAULT_BY_V0_4_TAG = {

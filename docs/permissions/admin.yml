@@ -81,6 +81,7 @@ items:
       - {apiGroups: [""], resources: [services], verbs: [get]}
       - {apiGroups: [""], resources: [pods], verbs: [list]}
       - {apiGroups: [""], resources: [configmaps], verbs: [get, list]}
+      - {apiGroups: [batch], resources: [cronjobs], verbs: [list]}
       - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, patch, delete]}
       - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get, create, patch, delete]}
       # To configure the Prometheus Operator and Grafana:
@@ -91,7 +92,7 @@ items:
       # To schedule Jobs:
       - {apiGroups: [batch], resources: [cronjobs], verbs: [get, list, create, patch, delete]}
       - {apiGroups: [apps], resources: [deployments], verbs: [get, list, create, patch, delete]}
-      - {apiGroups: [""], resources: [services, serviceaccounts], verbs: [get, list, create, patch, delete]}
+      - {apiGroups: [""], resources: [configmaps, services, serviceaccounts], verbs: [get, list, create, patch, delete]}
       - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get, list, create, patch, delete]}
       - {apiGroups: [rbac.authorization.k8s.io], resources: [roles, rolebindings], verbs: [get, list, create, patch, delete]}
   - apiVersion: rbac.authorization.k8s.io/v1

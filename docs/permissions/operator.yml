@@ -81,6 +81,7 @@ items:
       - {apiGroups: [""], resources: [services], verbs: [get]}
       - {apiGroups: [""], resources: [pods], verbs: [list]}
       - {apiGroups: [""], resources: [configmaps], verbs: [get, list]}
+      - {apiGroups: [batch], resources: [cronjobs], verbs: [list]}
       - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, patch, delete]}
       - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get, create, patch, delete]}
       # To configure the Prometheus Operator and Grafana:

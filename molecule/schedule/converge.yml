@@ -8,6 +8,5 @@
     - role: robustmq.placement_center.schedule
       vars:
         schedule_namespace: "{{ scenario_namespace }}"
-        schedule_image: registry.example.com/placement-center-ee:build-1
         schedule_schedules: {backup: "15 3 29 2 *"}
         schedule_variables: {pc_keep_daily: 7}

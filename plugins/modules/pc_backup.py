@@ -97,7 +97,8 @@ options:
       - The newest verified backup and the newest complete backup are never removed. Nothing is removed after
         a failed backup.
       - Backups from before the cluster was recreated or restored are neither counted nor removed.
-      - Without any of the three rules, all backups are kept.
+      - Without any of the three rules, all backups are kept. Only the Jobs of
+        M(robustmq.placement_center.pc_schedule) then have a default, which removes only their own backups.
     type: int
   keep_daily:
     description: Number of days for which to keep that day's newest verified backup. Only days with a verified

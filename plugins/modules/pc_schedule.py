@@ -13,6 +13,8 @@ author: The robustmq.placement_center developers (!UNKNOWN)
 description:
   - Creates a CronJob for each entry of O(schedules), with its own ServiceAccount, roles and bindings. Deletes
     the objects of every other schedule of this cluster.
+  - The Jobs run the release of the collection that runs this module. They get it from immutable ConfigMaps,
+    and check its hash.
   - A status schedule also gets a Pushgateway, unless C(pc_metrics_dest) in O(variables) is a URL.
   - Every change is checked with a server-side dry run before the first change is made.
 extends_documentation_fragment:
@@ -28,9 +30,10 @@ options:
       - An empty dictionary removes all schedules. If unset, the module only reports the current schedules.
     type: dict
   image:
-    description: Execution environment image that contains this collection, with a digest or a tag other than
-      C(latest). Required unless O(schedules) is empty.
+    description: Image in which the Jobs run, with a digest or a tag other than C(latest). It needs
+      ansible-core and the Python package C(kubernetes), but no collection.
     type: str
+    default: quay.io/operator-framework/ansible-operator:v1.42.3
   time_zone:
     description: Time zone of the cron expressions, as a name from the tz database.
     type: str
@@ -62,7 +65,6 @@ EXAMPLES = r"""
 - name: Back up every night, and check the cluster every five minutes
   robustmq.placement_center.pc_schedule:
     namespace: robustmq
-    image: registry.example.com/placement-center-ee:build-1
     schedules: {backup: "15 3 * * *", status: "*/5 * * * *"}
     variables: {pc_keep_daily: 7}
 """
@@ -84,6 +86,17 @@ deleted:
   type: list
   elements: str
   returned: success
+first_backup:
+  description: The command that starts the first backup at once.
+  type: str
+  returned: when backups are scheduled, and their destination has none yet
+  version_added: "0.7.0"
+keep_outside:
+  description: The commands that save what a restore needs after the namespace is lost.
+  type: list
+  elements: str
+  returned: with RV(first_backup)
+  version_added: "0.7.0"
 summary:
   description: One-line summary of the schedules.
   type: str
@@ -102,6 +115,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.schedule.render import (
+    DEFAULT_IMAGE,
     DEFAULT_PUSHGATEWAY_IMAGE,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.schedule.run import (
@@ -110,7 +124,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 
 SPEC: dict[str, t.Any] = {
     "schedules": {"type": "dict"},
-    "image": {"type": "str"},
+    "image": {"type": "str", "default": DEFAULT_IMAGE},
     "time_zone": {"type": "str", "default": "Etc/UTC"},
     "variables": {"type": "dict", "default": {}},
     "pushgateway_image": {"type": "str", "default": DEFAULT_PUSHGATEWAY_IMAGE},

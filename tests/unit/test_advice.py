@@ -47,6 +47,7 @@ KUBECTL = {
     ("config", "view"): False,
     ("cordon", "{}"): False,
     ("patch", "cronjob"): True,
+    ("create", "job"): True,
     ("create", "secret"): True,
     ("delete", "pv"): False,
     ("delete", "secret"): True,

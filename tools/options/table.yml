@@ -941,7 +941,8 @@ variables:
       roles: [backup]
       type: int
       description: >-
-        Number of verified backups to keep. 0 keeps all backups, unless another retention rule is set.
+        Number of verified backups to keep. 0 keeps all backups, unless another retention rule is set. Without any rule, only
+        scheduled backups expire.
     pc_keep_daily:
       roles: [backup]
       type: raw
@@ -1319,7 +1320,9 @@ variables:
       roles: [schedule]
       option: image
       type: str
-      description: Execution environment image that contains this collection, with a digest or a tag other than C(latest).
+      description: >-
+        Image in which the scheduled Jobs run, with a digest or a tag other than C(latest). It needs ansible-core and the Python
+        package C(kubernetes), but no collection.
     pc_time_zone:
       roles: [schedule]
       type: str

@@ -1364,9 +1364,13 @@ HINT_BY_CODE = {
         "``robustmq.placement_center.schedule`` shows the next run times."
     ),
     "schedule_failed": (
-        "Fix the cause that the message names; the Job's log has the details. If the image, a variable or"
-        " a permission is wrong, correct your variables and run the "
-        "``robustmq.placement_center.schedule`` playbook again."
+        "Fix the cause that the message names; the Job's log has the details. If the image, a ConfigMap, "
+        "a variable or a permission is wrong, run the ``robustmq.placement_center.schedule`` playbook "
+        "again, with the correct variables."
+    ),
+    "schedule_outdated": (
+        "Run the ``robustmq.placement_center.schedule`` playbook again with your ``pc_schedules`` and "
+        "your other variables. Running Jobs are not interrupted."
     ),
     "receipt_missing": (
         "Set ``pc_receipts`` to one of the receipts (operation records) that the message lists, or pass "

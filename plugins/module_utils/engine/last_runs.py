@@ -3,8 +3,9 @@
 """Records how the last backup or restore test ended, in an annotation on a Lease.
 
 With monitoring on, the Lease ``NAME-last-OPERATION`` exists and gets every result. Its ``renewTime`` is the
-time of the last success, which kube-state-metrics exports. Otherwise the result is added to the operation's
-own Lease when that is released, so a run that fails before it has the Lease writes nothing.
+time of the last success, and its ``holderIdentity`` is the reason code of a last run that has failed.
+kube-state-metrics exports both, so the alerts need no other source. Without that Lease, the result is added
+to the operation's own Lease when that is released, so a run that never had the Lease writes nothing.
 """
 
 from __future__ import annotations
@@ -48,7 +49,9 @@ def _record(ctx: ModuleContext, reason: str) -> None:
                     "resourceVersion": lease["metadata"]["resourceVersion"],
                     "annotations": annotations,
                 }
-                spec = {} if reason else {"renewTime": format_kubernetes_microtime(now)}
+                spec = {"holderIdentity": reason or None}
+                if not reason:
+                    spec["renewTime"] = format_kubernetes_microtime(now)
                 kube.merge_patch("Lease", namespace, name, {"metadata": metadata, "spec": spec})
 
         retry_on_conflict(publish)

@@ -61,7 +61,9 @@ argument_specs:
         type: bool
         default: false
       backup_keep_last:
-        description: Number of verified backups to keep. 0 keeps all backups, unless another retention rule is set.
+        description: >-
+          Number of verified backups to keep. 0 keeps all backups, unless another retention rule is set. Without any rule, only
+          scheduled backups expire.
         type: int
       backup_keep_daily:
         description: Number of days for which the newest backup of the day is kept.

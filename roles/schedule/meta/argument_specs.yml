@@ -30,7 +30,9 @@ argument_specs:
           nothing.
         type: dict
       schedule_image:
-        description: Execution environment image that contains this collection, with a digest or a tag other than C(latest).
+        description: >-
+          Image in which the scheduled Jobs run, with a digest or a tag other than C(latest). It needs ansible-core and the Python
+          package C(kubernetes), but no collection.
         type: str
       schedule_time_zone:
         description: Time zone of the cron expressions, such as C(Europe/Berlin).

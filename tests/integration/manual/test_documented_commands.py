@@ -217,8 +217,7 @@ def test_every_documented_playbook_command_succeeds_or_fails_with_the_expected_r
 def test_the_documented_monitoring_commands_succeed(running_cluster: Cluster, tmp_path: pathlib.Path) -> None:
     install_operator_crds()
     (tmp_path / "inventory.ini").write_text("[placement_center]\nproduction\n")
-    # The schedule is removed long before its first Job, so the image need not exist.
-    schedules = {"pc_schedule_image": "example.test/ee:1", "pc_schedules": {"backup": "0 0 29 2 *"}}
+    schedules = {"pc_schedules": {"backup": "0 0 29 2 *"}}
     (tmp_path / "schedules.yml").write_text(json.dumps(schedules))
     paths = re.compile(r"/var/lib/prometheus/\S+|monitoring/robustmq|inventory\.ini|schedules\.yml")
     for line in MONITORING_COMMANDS:

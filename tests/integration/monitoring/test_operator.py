@@ -18,10 +18,10 @@ from testbed import conda
 from tests.integration.support.access.operator_account import Operator, load_documented_roles
 from tests.integration.support.cluster import NAME, Cluster, Object, PlaybookResult, kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.playbooks.schedule_runs import create_schedules
 from tests.integration.support.services.local_programs import run_server
 from tests.integration.support.services.monitoring import (
     install_operator_crds,
-    load_schedule_images,
     run_prometheus_operator,
 )
 
@@ -121,9 +121,7 @@ def test_prometheus_operator_loads_the_alert_rules_and_later_runs_keep_them_and_
 def check_one_run_admits_the_scraper_to_the_members_and_the_pushgateway(
     cluster: Cluster, prometheus_stack: Cluster
 ) -> None:
-    cluster.play_successfully(
-        "schedule", pc_schedules={"status": "0 0 29 2 *"}, pc_schedule_image=load_schedule_images()
-    )
+    create_schedules(cluster, "status")
     blocked = cluster.play_successfully("monitoring", quick=False)
     assert all(has_warning(blocked, f"{NAME}-{name} does not admit") for name in ("monitoring", "metrics"))
 

@@ -8,7 +8,7 @@ import pathlib
 
 import pytest
 
-from tests.integration.support.cluster import GENERATIONS, NAME, Cluster
+from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults
 from tests.integration.support.members.client_writer import Writer
@@ -20,6 +20,8 @@ from tests.integration.support.services.monitoring import Monitoring
 from tests.integration.support.services.s3 import S3
 
 pytestmark = pytest.mark.long
+
+SUSPEND, RESUME = '{"spec": {"suspend": true}}', '{"spec": {"suspend": false}}'
 
 
 def wait_for_scheduled_backup(cluster: Cluster) -> None:
@@ -61,6 +63,29 @@ def test_backup_alerts_fire_while_the_repository_rejects_the_credentials_and_the
         monitoring.wait_for_notification("BackupTooOld", "resolved")
         monitoring.wait_for_notification("BackupFailed", "resolved")
         assert list_fired_alerts(monitoring) == {"BackupFailed", "BackupTooOld"}
+
+
+def test_backup_alerts_fire_if_the_job_cannot_start_or_cannot_record_its_failure(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
+    """No ``status`` runs, and the second Job may not use the API server."""
+    deploy_cluster(cluster, pc_replicas=1)
+    schedule_every_minute(cluster, "backup", pc_schedule_image="registry.invalid/ee:1")
+    with set_up_monitoring(cluster, tmp_path) as monitoring:
+        monitoring.wait_for_notification("BackupNotStarted", "firing")
+
+        kubectl("patch", "cronjob", f"{NAME}-backup", "-n", cluster.namespace, "-p", SUSPEND)
+        schedule_every_minute(cluster, "backup")
+        kubectl("delete", "rolebinding", f"{NAME}-schedule-backup", "-n", cluster.namespace)
+        kubectl("patch", "cronjob", f"{NAME}-backup", "-n", cluster.namespace, "-p", RESUME)
+        monitoring.wait_for_series('kube_pod_status_phase{phase="Failed"} == 1')
+        failed = monitoring.wait_for_notification("BackupFailed", "firing").alert
+        assert failed["labels"].items() >= {"operation": "backup", "reason": "schedule_failed"}.items()
+        monitoring.wait_for_notification("BackupNotStarted", "resolved")
+
+        schedule_every_minute(cluster, "backup")
+        monitoring.wait_for_notification("BackupFailed", "resolved")
+        assert list_fired_alerts(monitoring) == {"BackupNotStarted", "BackupFailed"}
 
 
 def test_member_alerts_fire_for_a_corrupted_member_and_resolve_after_its_replacement(

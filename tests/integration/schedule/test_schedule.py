@@ -9,6 +9,7 @@ import json
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
 
+from testbed.job_image import PUBLISHED_IMAGE
 from tests.integration.support.access import another_team
 from tests.integration.support.access.operator_account import POLICY_DENIAL, run_kubectl_as, write_kubeconfig
 from tests.integration.support.cluster import NAME, kubectl
@@ -17,7 +18,9 @@ NEVER = "0 0 29 2 *"
 ALL_SCHEDULES = dict.fromkeys(("backup", "drill", "status"), NEVER)
 STATUS_SCHEDULE = {"status": NEVER}
 IMAGE = "registry.invalid/ee:1"
-KINDS = "cronjob,deployment,service,networkpolicy,sa,role,rolebinding,clusterrole,clusterrolebinding"
+KINDS = (
+    "cronjob,configmap,deployment,service,networkpolicy,sa,role,rolebinding,clusterrole,clusterrolebinding"
+)
 KINDS += ",validatingadmissionpolicy,validatingadmissionpolicybinding"
 
 
@@ -33,6 +36,26 @@ def read_objects(cluster):
     }
 
 
+def check_upgrade_keeps_the_configmaps_of_an_unfinished_job(cluster, play):
+    """The ConfigMap and the Job are those of another release. The Job is suspended, so it never ends."""
+    labels = cluster.get("cronjob", f"{NAME}-backup")["metadata"]["labels"]
+    metadata = {"name": f"{NAME}-schedule-earlier-0", "labels": labels}
+    volume = {"name": "collection", "projected": {"sources": [{"configMap": {"name": metadata["name"]}}]}}
+    pod = {"restartPolicy": "Never", "containers": [{"name": "a", "image": IMAGE}], "volumes": [volume]}
+    spec = {"suspend": True, "template": {"spec": pod}}
+    for obj in (
+        {"apiVersion": "v1", "kind": "ConfigMap"},
+        {"apiVersion": "batch/v1", "kind": "Job", "spec": spec},
+    ):
+        kubectl("create", "-n", cluster.namespace, "-f", "-", text=json.dumps({**obj, "metadata": metadata}))
+    assert play().changed == 0
+
+    kubectl("delete", "job", metadata["name"], "-n", cluster.namespace)
+    assert play().last_result("pc_schedule")["deleted"] == [
+        f"ConfigMap/{cluster.namespace}/{metadata['name']}"
+    ]
+
+
 @pytest.mark.core
 def test_schedule_playbook_creates_its_objects_idempotently_and_removes_them(
     cluster, stateful_set, drill_namespace
@@ -40,7 +63,6 @@ def test_schedule_playbook_creates_its_objects_idempotently_and_removes_them(
     def play(*flags, **variables):
         settings = {
             "pc_schedules": ALL_SCHEDULES,
-            "pc_schedule_image": IMAGE,
             "pc_drill_namespace": drill_namespace,
         }
         return cluster.play("schedule", *flags, **settings | variables)
@@ -56,6 +78,8 @@ def test_schedule_playbook_creates_its_objects_idempotently_and_removes_them(
         assert (run.exit_code, run.changed) == (0, 0), run.output
         assert len(run.last_result("pc_schedule")["schedules"]) == 3
     assert read_objects(cluster) == created
+
+    check_upgrade_keeps_the_configmaps_of_an_unfinished_job(cluster, play)
 
     kubectl("delete", "statefulset", NAME, "-n", cluster.namespace)
     assert set(cluster.play("schedule", pc_schedules={}).last_result("pc_schedule")["deleted"]) == set(
@@ -137,6 +161,11 @@ BAD_INPUTS = [
         "bad_input",
         "JMESPath",
     ),
+    (
+        {"schedules": STATUS_SCHEDULE, "image": PUBLISHED_IMAGE, "variables": {"pc_status_probe": True}},
+        "bad_input",
+        "paho",
+    ),
     ({"variables": {"pc_backup_repository": "rest:https://me:hunter2@h/x"}}, "bad_input", "credentials"),
     (
         {"schedules": ALL_SCHEDULES, "variables": {"pc_drill_namespace": "missing"}},
@@ -165,7 +194,7 @@ def check_dry_run_shows_the_differences_and_an_unused_repository(cluster):
     run = cluster.play_successfully("schedule", "--check", "--diff", pc_schedule_image=IMAGE, **variables)
     for text in ("+  schedule: 5 0 29 2 *", f"-  name: {NAME}-status", "repository_unused"):
         assert text in run.output
-    assert "+apiVersion" not in run.output
+    assert "+apiVersion" not in run.output and "part-000" not in run.output
     assert f"removed: {NAME}-status" in run.last_result("pc_schedule")["summary"]
 
 

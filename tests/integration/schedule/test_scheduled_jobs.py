@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import json
 import re
-import uuid
 from datetime import UTC, datetime
 
 import pytest
@@ -15,33 +14,22 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.names import BackupRef
 
-from testbed import execution_environment
+from testbed import job_image
 from tests.integration.broker.support import delete_namespace_and_volumes, restore
 from tests.integration.support.access.operator_account import POLICY_DENIAL, run_kubectl_as, write_kubeconfig
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.login import apply_secret, read_secret
+from tests.integration.support.playbooks.schedule_runs import (
+    create_schedules,
+    read_log,
+    start_job,
+    wait_for_success,
+)
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster
 from tests.integration.support.services.mesh import inject_sidecars
-from tests.integration.support.services.monitoring import load_image_without_collection, load_schedule_images
 from tests.integration.support.services.s3 import S3, SECRET_KEY
 from tests.real.support.certificates import create_tls_data
-
-NEVER = "0 0 29 2 *"
-
-
-def create_schedules(cluster, image, *playbooks, **variables):
-    run = cluster.play(
-        "schedule", pc_schedules=dict.fromkeys(playbooks, NEVER), pc_schedule_image=image, **variables
-    )
-    assert run.exit_code == 0, run.output
-    return run.last_result("pc_schedule")
-
-
-def start_job(cluster, playbook):
-    name = f"{playbook}-{uuid.uuid4().hex[:6]}"
-    kubectl("create", "job", name, "-n", cluster.namespace, f"--from=cronjob/{NAME}-{playbook}")
-    return name
 
 
 def can_read_secret(cluster, playbook, secret):
@@ -53,23 +41,9 @@ def can_read_secret(cluster, playbook, secret):
     return kubectl(*question, check=False).strip() == "yes"
 
 
-def read_log(cluster, job):
-    return kubectl("logs", f"job/{job}", "-n", cluster.namespace, check=False)
-
-
-def wait_for_success(cluster, job):
-    """Wait until the Job has succeeded, and return its log."""
-    status = wait_until(
-        lambda: cluster.get("job", job)["status"], lambda status: {"succeeded", "failed"} & {*status}, 600, 2
-    )
-    log = read_log(cluster, job)
-    assert status.get("succeeded"), log
-    return log
-
-
-def list_warnings(cluster):
+def list_warnings(cluster, code="schedule_failed"):
     concerns = cluster.run_module("pc_health", protection=True)["concerns"]
-    return [concern["message"] for concern in concerns if concern["code"] == "schedule_failed"]
+    return [concern["message"] for concern in concerns if concern["code"] == code]
 
 
 def wait_for_warning(cluster, text):
@@ -80,14 +54,12 @@ def wait_for_warning(cluster, text):
 
 @pytest.mark.long
 def test_scheduled_jobs_create_a_backup_run_a_restore_test_and_publish_metrics(cluster, drill_namespace):
-    image = load_schedule_images()
     assert cluster.play("deploy").exit_code == 0
     kubectl("label", "namespace", cluster.namespace, "pod-security.kubernetes.io/enforce=restricted")
     text = "{{ 6 * 7 }} $(HOME) $$ `id` '"
     annotations = {"note": {"__ansible_unsafe": text}}
     create_schedules(
         cluster,
-        image,
         "backup",
         "drill",
         "status",
@@ -116,7 +88,7 @@ def test_scheduled_jobs_create_a_backup_run_a_restore_test_and_publish_metrics(c
     check_backup_waits_for_an_operation_and_skips_a_hibernated_cluster(cluster)
 
 
-def check_backup_needs_no_permission_to_delete_snapshots(cluster, image, s3):
+def check_backup_needs_no_permission_to_delete_snapshots(cluster, s3):
     interrupted = BackupRef(cluster.namespace, NAME, "20260101-000000-abcd")
     leftover = {
         "apiVersion": "snapshot.storage.k8s.io/v1",
@@ -127,9 +99,7 @@ def check_backup_needs_no_permission_to_delete_snapshots(cluster, image, s3):
     kubectl("create", "-n", cluster.namespace, "-f", "-", text=json.dumps(leftover))
 
     for source in ("live", "cold"):
-        create_schedules(
-            cluster, image, "backup", **s3.backup_variables, pc_backup_source=source, pc_grade_c=True
-        )
+        create_schedules(cluster, "backup", **s3.backup_variables, pc_backup_source=source, pc_grade_c=True)
         log = wait_for_success(cluster, start_job(cluster, "backup"))
         assert "a test server opened the copy" in log and "can be evicted" not in log, (source, log)
         assert len(cluster.get("volumesnapshot")["items"]) == 1, source
@@ -140,18 +110,15 @@ def test_scheduled_jobs_back_up_to_restic_from_a_snapshot_a_running_member_and_a
     cluster, drill_namespace
 ):
     """restic needs the repository's Secret, in the backup and in the restore test."""
-    image = load_schedule_images()
     deploy_cluster(cluster)
     s3 = S3(cluster)
-    create_schedules(
-        cluster, image, "backup", "drill", pc_drill_namespace=drill_namespace, **s3.backup_variables
-    )
+    create_schedules(cluster, "backup", "drill", pc_drill_namespace=drill_namespace, **s3.backup_variables)
     log = wait_for_success(cluster, start_job(cluster, "backup"))
     log += wait_for_success(cluster, start_job(cluster, "drill"))
     assert "passed the restore test" in log
     assert s3.list_repository_files("snapshots") and SECRET_KEY not in log
 
-    check_backup_needs_no_permission_to_delete_snapshots(cluster, image, s3)
+    check_backup_needs_no_permission_to_delete_snapshots(cluster, s3)
 
 
 @pytest.mark.long
@@ -161,9 +128,7 @@ def test_scheduled_jobs_work_in_a_service_mesh_and_under_the_admission_policy(
     deploy_cluster(cluster, pc_replicas=1)
     expired = cluster.play_successfully("backup", pc_backup_verify=False).last_result("pc_backup")["id"]
     cluster.play_successfully("monitoring", pc_monitoring_dest=str(tmp_path))
-    create_schedules(
-        cluster, load_schedule_images(), "backup", "drill", pc_drill_namespace=drill_namespace, pc_keep_last=1
-    )
+    create_schedules(cluster, "backup", "drill", pc_drill_namespace=drill_namespace, pc_keep_last=1)
     volume = cluster.get("pvc")["items"][0]["spec"]["volumeName"]
     move = ("patch", "pv", volume, "--dry-run=server", "-p", '{"spec": {"claimRef": {"namespace": "other"}}}')
 
@@ -197,29 +162,42 @@ def check_backup_waits_for_an_operation_and_skips_a_hibernated_cluster(cluster):
     assert "no backup is needed" in wait_for_success(cluster, start_job(cluster, "backup"))
 
 
+def check_changed_collection_never_runs_and_is_repaired(cluster):
+    create_schedules(cluster, "backup")
+    selector = f"placement-center.robustmq.io/schedule-of={NAME}"
+    first, second, *_others = kubectl(
+        "get", "configmap", "-n", cluster.namespace, "-l", selector, "-o", "name"
+    ).split()
+    kubectl("delete", first, second, "-n", cluster.namespace)
+    kubectl("create", *first.split("/"), "-n", cluster.namespace, "--from-literal=part-000=other code")
+    job = start_job(cluster, "backup")
+    wait_for_warning(cluster, "was changed or deleted")
+    assert "PLAY" not in read_log(cluster, job)
+
+    outdated = "placement-center.robustmq.io/collection-version=0.5.0"
+    kubectl("annotate", "cronjob", f"{NAME}-backup", "-n", cluster.namespace, "--overwrite", outdated)
+    assert list_warnings(cluster, "schedule_outdated")
+    assert len(create_schedules(cluster, "backup")["applied"]) == 3
+    assert not list_warnings(cluster, "schedule_outdated")
+
+
 @pytest.mark.long
 def test_status_reports_why_a_scheduled_job_failed(cluster, stateful_set):
-    create_schedules(cluster, "registry.invalid/ee:1", "backup")
+    create_schedules(cluster, "backup", pc_schedule_image="registry.invalid/ee:1")
     blocked = start_job(cluster, "backup")
     wait_for_warning(cluster, "the image cannot be pulled")
-    assert (
-        f"Job/{cluster.namespace}/{blocked}"
-        in create_schedules(cluster, "registry.invalid/ee:2", "backup")["deleted"]
-    )
+    corrected = create_schedules(cluster, "backup", pc_schedule_image="registry.invalid/ee:2")
+    assert f"Job/{cluster.namespace}/{blocked}" in corrected["deleted"]
 
     job = start_job(cluster, "backup")
     kubectl("patch", "job", job, "-n", cluster.namespace, "-p", '{"spec": {"activeDeadlineSeconds": 5}}')
     wait_for_warning(cluster, "exceeded its deadline of 5 s")
 
-    for image, cause in (
-        ("robustmq/placement-center:0.1.28", "does not contain ansible-playbook"),
-        (load_image_without_collection(), "does not contain the collection"),
-    ):
-        create_schedules(cluster, image, "backup")
-        start_job(cluster, "backup")
-        wait_for_warning(cluster, cause)
+    create_schedules(cluster, "backup", pc_schedule_image="robustmq/placement-center:0.1.28")
+    start_job(cluster, "backup")
+    wait_for_warning(cluster, "does not contain ansible-playbook")
 
-    create_schedules(cluster, load_schedule_images(), "backup")
+    check_changed_collection_never_runs_and_is_repaired(cluster)
     kubectl("delete", "rolebinding", f"{NAME}-schedule-backup", "-n", cluster.namespace)
     start_job(cluster, "backup")
     wait_for_warning(cluster, "reason code forbidden")
@@ -230,7 +208,7 @@ def test_scheduled_jobs_back_up_and_restore_test_a_v0_4_cluster_without_a_broker
     """The restore test of a v0_4 member needs the administrator Secret."""
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
     deploy_cluster(cluster, pc_profile="v0_4", pc_image="ghcr.io/robustmq/robustmq:v0.4.11")
-    create_schedules(cluster, load_schedule_images(), "backup", "drill", pc_drill_namespace=drill_namespace)
+    create_schedules(cluster, "backup", "drill", pc_drill_namespace=drill_namespace)
     log = wait_for_success(cluster, start_job(cluster, "backup"))
     log += wait_for_success(cluster, start_job(cluster, "drill"))
     assert "passed the restore test" in log and read_secret(cluster)["password"] not in log
@@ -238,11 +216,14 @@ def test_scheduled_jobs_back_up_and_restore_test_a_v0_4_cluster_without_a_broker
 
 @pytest.mark.long
 def test_scheduled_jobs_probe_mqtt_and_include_the_broker_in_the_backup(cluster, drill_namespace):
+    """The Jobs run in a user's own image, because the default image has no MQTT client."""
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
     deploy_cluster(cluster, pc_image="ghcr.io/robustmq/robustmq:v0.4.11")
     cluster.play_successfully("broker")
     variables = {"pc_status_probe": True, "pc_drill_namespace": drill_namespace}
-    create_schedules(cluster, load_schedule_images(), "backup", "drill", "status", **variables)
+    create_schedules(
+        cluster, "backup", "drill", "status", pc_schedule_image=job_image.load_own_image(), **variables
+    )
     assert can_read_secret(cluster, "status", "broker-tls"), "the check compares the served certificate"
     assert not can_read_secret(cluster, "status", f"{NAME}-mqtt")
     backup_log = wait_for_success(cluster, start_job(cluster, "backup"))
@@ -260,8 +241,7 @@ def test_scheduled_backup_brings_a_renewed_certificate_into_a_new_deployment(mem
     """No playbook has seen the renewed certificate, and the schedules are older than the broker."""
     members.ordinals = (1,)
     members.play_successfully("deploy", pc_replicas=1)
-    image = execution_environment.load_image()
-    create_schedules(members, image, "backup", "drill", pc_drill_namespace=drill_namespace)
+    create_schedules(members, "backup", "drill", pc_drill_namespace=drill_namespace)
     members.play_successfully("broker")
     renewed = {key: value for key, value in create_tls_data().items() if key.startswith("tls.")}
     apply_secret(members, "broker-tls", **renewed)

@@ -37,8 +37,14 @@ codes:
 
       *To confirm:* Run ``kubectl logs job/JOB`` and ``kubectl describe job JOB``.
     hint: >-
-      Fix the cause that the message names; the Job's log has the details. If the image, a variable or a permission is wrong, correct your variables and run
-      the ``robustmq.placement_center.schedule`` playbook again.
+      Fix the cause that the message names; the Job's log has the details. If the image, a ConfigMap, a variable or a permission is wrong, run the
+      ``robustmq.placement_center.schedule`` playbook again, with the correct variables.
+  schedule_outdated:
+    meaning: |
+      Warning. The scheduled Jobs run an older release of the collection than this playbook. They lack the newer release's fixes, and may not understand
+      what it has written.
+    hint: >-
+      Run the ``robustmq.placement_center.schedule`` playbook again with your ``pc_schedules`` and your other variables. Running Jobs are not interrupted.
   receipt_missing:
     meaning: |
       The cluster has no receipt with the requested name. Only the receipts of the last ten operations are kept.

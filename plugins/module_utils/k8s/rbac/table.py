@@ -240,6 +240,7 @@ MONITOR = _add(
     _in_namespace("", "services", "get"),
     _in_namespace("", "pods", "list"),
     _in_namespace("", "configmaps", "get list"),
+    _in_namespace("batch", "cronjobs", "list"),
     _in_namespace(COORDINATION, "leases", "get create patch delete"),
     _in_namespace(NETWORKING, "networkpolicies", "get create patch delete"),
 )
@@ -306,7 +307,7 @@ SCHEDULE = _add(
     "schedule Jobs",
     _in_namespace("batch", "cronjobs", _MANAGE),
     _in_namespace("apps", "deployments", _MANAGE),
-    _in_namespace("", "services serviceaccounts", _MANAGE),
+    _in_namespace("", "configmaps services serviceaccounts", _MANAGE),
     _in_namespace(NETWORKING, "networkpolicies", _MANAGE),
     _in_namespace(RBAC, "roles rolebindings", _MANAGE),
     _in_cluster(RBAC, "clusterroles clusterrolebindings", _MANAGE),

@@ -14,9 +14,9 @@ import typing as t
 
 from ...base.aliases import Object
 from ...base.errors import BadInput
-from ...cluster.names import get_cronjob_name
 from ...cluster.sizing import HIGH_MEMORY_PERCENT
 from ...server import log_hold
+from ..schedule.render import WRITING_PLAYBOOKS
 from .target import STATUS_MAX_AGE_SECONDS, Target
 
 RUNBOOK_PAGE = "docs/docsite/rst/alerts.rst"  # relative to the installed collection
@@ -32,7 +32,7 @@ DISK_WARNING_HOURS = 30  # leaves a day after the alert's delay, also if the rat
 LOOKBACK_AGE_LIMITS = 5  # enough to add up the running time of a cluster that runs only in office hours
 STEPS_PER_AGE_LIMIT = 100  # the running time is sampled this often
 # A backup fails with these codes during an upgrade, a drain or hibernation. If such a state lasts, other
-# alerts report it.
+# alerts report it. A scheduled Job that fails with one of them still raises an alert.
 TRANSIENT_BACKUP_FAILURES = (
     *("operation_running", "asleep", "no_members", "pod_missing", "pod_not_ready", "pod_terminating"),
     *("no_answer", "no_leader", "lagging", "voter_not_fit", "no_voter_fit", "not_safe_to_stop"),
@@ -54,6 +54,7 @@ def build_rule_groups(target: Target) -> Object:
     alerts = (
         *_list_member_alerts(target),
         *_list_data_alerts(target),
+        *_list_backup_run_alerts(target),
         *_list_listener_alerts(target),
         *_list_process_alerts(target),
     )
@@ -297,16 +298,60 @@ def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
         "the newest backup is missing the messages of a volume.",
     )
 
-    results = target.query_status(
-        "operation_success", 'operation=~"backup|drill"', f'reason!~"{"|".join(TRANSIENT_BACKUP_FAILURES)}"'
-    )
+
+def _list_backup_run_alerts(target: Target) -> t.Iterator[Alert]:
+    """Yield the alerts about failed backups and restore tests. They work with only kube-state-metrics."""
+
+    def query_each_playbook(build_query: t.Callable[[Target, str], str]) -> str:
+        queries = (_add_label(build_query(target, each), "operation", each) for each in WRITING_PLAYBOOKS)
+        return _unless(_any_of(*queries), f"{_query_replicas(target)} == 0")
+
     yield Alert(
         "BackupFailed",
         "warning",
         "5m",
-        _unless(f"min by (operation, reason) ({results}) == 0", hibernating),
+        query_each_playbook(_query_failure),
         "the last {{ $labels.operation }} failed with reason code {{ $labels.reason }}.",
     )
+    yield Alert(
+        "BackupNotStarted",
+        "warning",
+        "15m",  # allows for a new node and the download of the image
+        query_each_playbook(_query_waiting_job),
+        "the Job of the scheduled {{ $labels.operation }} has no running pod.",
+    )
+
+
+def _add_label(expression: str, name: str, value: str) -> str:
+    return f'label_replace({expression}, "{name}", "{value}", "", "")'
+
+
+def _query_failure(target: Target, playbook: str) -> str:
+    """Return a query that has a result, with the label ``reason``, if the playbook's last run has failed.
+
+    A run records its reason code on a Lease. If a Job cannot do that, its CronJob still shows the failure.
+    Only ``status`` notices that any other run was killed.
+    """
+    transient = "|".join(TRANSIENT_BACKUP_FAILURES)
+    lease = target.select_lease("kube_lease_owner", f"last-{playbook}", f'lease_holder!~"|{transient}"')
+    recorded = f'max by (reason) (label_replace({lease}, "reason", "$1", "lease_holder", "(.+)"))'
+    results = target.query_status("operation_success", f'operation="{playbook}"', f'reason!~"{transient}"')
+    reported = f"min by (reason) ({results}) == 0"
+
+    due_at, active, succeeded_at = (
+        f"max({target.select_cronjob(f'kube_cronjob_status_{name}', playbook)})"
+        for name in ("last_schedule_time", "active", "last_successful_time")
+    )
+    ended = f"{due_at} and {active} == 0"
+    # The window keeps the failure visible while the next Job runs.
+    last_ended = f"({ended}) or max_over_time(({ended})[1h:1m])"
+    job_failed = f"({last_ended}) > ({succeeded_at} or vector(0)) and {due_at}"
+    return " or on () ".join((recorded, reported, _add_label(job_failed, "reason", "schedule_failed")))
+
+
+def _query_waiting_job(target: Target, playbook: str) -> str:
+    active = target.select_cronjob("kube_cronjob_status_active", playbook)
+    return _unless(f"max({active}) > 0", target.query_job_pods(playbook, 'phase="Running"'))
 
 
 def _list_listener_alerts(target: Target) -> t.Iterator[Alert]:
@@ -388,7 +433,7 @@ def _list_process_alerts(target: Target) -> t.Iterator[Alert]:
         f"the credentials for {{{{ $labels.used_by }}}} expire within {CREDENTIALS_WARNING_DAYS} days.",
     )
     silent_sources = (
-        f'label_replace(count({expression}), "source", "{source}", "", "")'
+        _add_label(f"count({expression})", "source", source)
         for source, expression in _query_silent_sources(target).items()
     )
     yield Alert(
@@ -404,26 +449,33 @@ def _query_silent_sources(target: Target) -> dict[str, str]:
     """Return, for each source of metrics, a query that has a result while that source delivers nothing."""
     window = f"[{STATUS_MAX_AGE_SECONDS}s]"
     checked_at = target.select_status("status_timestamp_seconds")
-    cron_job_name = get_cronjob_name(target.name, "status")
-    cron_job = target.select_in_namespace("kube_cronjob_info", f'cronjob="{cron_job_name}"')
+    lease = target.select_lease("kube_lease_owner", "last-backup")
+    has_members = f"{_query_ready(target)} > 0"
     queries = {
         "kube-state-metrics": _any_of(
             f"absent({target.select('kube_statefulset_replicas')})",
-            f"absent({target.select_lease('kube_lease_owner', 'last-backup')})",
+            f"absent({lease})",
+            _unless(has_members, target.select_pods("kube_pod_status_phase")),
+            _unless(
+                target.query_job_pods("backup", 'phase="Succeeded"'),
+                target.select_cronjob("kube_cronjob_status_last_successful_time", "backup"),
+            ),
         ),
+        # A kubelet that Prometheus scrapes still has no statistics of hostPath volumes.
+        "kubelet": _unless(has_members, target.query_volumes("capacity_bytes"), "kubelet_running_pods"),
+        "cadvisor": _unless(has_members, target.query_servers("container_memory_rss")),
         "status": _any_of(
             f"time() - max({checked_at}) > {STATUS_MAX_AGE_SECONDS}",
             target.keep_newest_source(
                 f"max_over_time({target.select_status('status_success')}{window}) == 0"
             ),
-            # A Pushgateway that has restarted is empty until the next run.
-            f"absent_over_time({checked_at}{window})"
-            f" and on () {cron_job} and on () {cron_job} offset {STATUS_MAX_AGE_SECONDS}s",
+            # A Pushgateway that has restarted is empty until the next run. A new set-up gets the same time.
+            f"absent_over_time({checked_at}{window}) and on () {lease} offset {STATUS_MAX_AGE_SECONDS}s",
         ),
     }
     if target.metrics_path:
         scraped = target.select("up", f'job="{MEMBERS_JOB}"')
-        queries["members"] = _unless(f"{_query_ready(target)} > 0", f"{scraped} == 1")
+        queries["members"] = _unless(has_members, f"{scraped} == 1")
     if target.broker_pvc:
         is_ready = target.select_in_namespace("kube_pod_status_ready", 'condition="true"')
         scraped = target.select("up", f'job="{AGENTS_JOB}"')

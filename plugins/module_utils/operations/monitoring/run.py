@@ -20,13 +20,14 @@ from ...cluster.scrapers import choose_scrapers
 from ...engine.context import ModuleContext
 from ...engine.lease_rules import format_kubernetes_microtime
 from ...engine.operation import Operation, Plan, run_operation
+from ...engine.schedules import list_cronjobs
 from ...k8s.client import require_statefulset
 from ...k8s.objects import strip_server_fields
 from ...records.names import list_possible_broker_names
 from ...render.network import list_http_ports
 from ...server.profiles import Profile
 from ...server.shards import has_message_storage
-from ..schedule.render import PUSHGATEWAY_PORT
+from ..schedule.render import PLAYBOOK_LABEL, PUSHGATEWAY_PORT
 from ..status.protection_reader import read_last_successes
 from . import render
 from .render import ObjectKey
@@ -114,6 +115,7 @@ def _build_objects_and_files(
             if not ctx.params["http_clients"]:
                 policies = filter(None, (desired.get(render.POLICY), gateway_policy))
                 warnings += warn_about_blocked_scrapers(scrapers, policies)
+        warnings += _warn_about_unscheduled_status(ctx)
         if not target.metrics_path:
             warnings.append(
                 f"This RobustMQ version (profile {profile.name}) exports no metrics, so Prometheus does not"
@@ -121,6 +123,17 @@ def _build_objects_and_files(
             )
 
     return desired, files
+
+
+def _warn_about_unscheduled_status(ctx: ModuleContext) -> list[str]:
+    if any(each["metadata"]["labels"].get(PLAYBOOK_LABEL) == "status" for each in list_cronjobs(ctx)):
+        return []
+    warning = (
+        "No CronJob runs the status playbook, whose metrics most alerts need. Unless AWX or cron runs it"
+        " every hour, add status to pc_schedules, and run the schedule playbook. Without those metrics, the alert"
+        " PlacementCenterMonitoringSilent fires."
+    )
+    return [warning]
 
 
 def _read_existing_objects(ctx: ModuleContext) -> dict[ObjectKey, Object]:

@@ -9,6 +9,8 @@ import re
 import typing as t
 from dataclasses import dataclass
 
+from ...cluster.names import get_cronjob_name
+
 STATUS_MAX_AGE_SECONDS = 2 * 3600 + 600  # an hourly schedule may miss one run
 # These labels distinguish the samples of one status run. All other labels identify the run's source.
 SAMPLE_LABELS = (
@@ -86,6 +88,16 @@ class Target:
     def select_lease(self, metric: str, suffix: str, *matchers: str) -> str:
         """Return a selector for a kube-state-metrics metric of the Lease ``NAME-suffix``."""
         return self.select_in_namespace(metric, f'lease="{self.name}-{suffix}"', *matchers)
+
+    def select_cronjob(self, metric: str, playbook: str) -> str:
+        """Return a selector for a kube-state-metrics metric of the CronJob that runs a playbook."""
+        return self.select_in_namespace(metric, f'cronjob="{get_cronjob_name(self.name, playbook)}"')
+
+    def query_job_pods(self, playbook: str, *matchers: str) -> str:
+        """Return a query with one series for each pod of the Jobs that a playbook's schedule has started."""
+        # A Job's name ends with its start time, of which a long pod name keeps five digits.
+        pattern = f"{_escape(get_cronjob_name(self.name, playbook))}-[0-9]{{5}}.+"
+        return self.select_in_namespace("kube_pod_status_phase", f'pod=~"{pattern}"', *matchers) + " == 1"
 
     def query_volumes(self, metric: str) -> str:
         """Return a query with one series of a kubelet volume metric per PVC, whichever node mounts it."""

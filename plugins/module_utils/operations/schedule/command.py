@@ -8,33 +8,39 @@ import json
 import typing as t
 
 from ...base.aliases import Options
+from .collection_parts import MOUNT_PATH
 
-EXIT_NO_ANSIBLE, EXIT_NO_COLLECTION = 80, 81
+EXIT_NO_ANSIBLE, EXIT_COLLECTION_CHANGED = 80, 82
 RETRIED_CODE = "operation_running"  # another operation holds the cluster's Lease
 MAX_ATTEMPTS, RETRY_PAUSE_SECONDS = 60, 30
 # Names the file into which a failed playbook writes its reason code and its summary, one line each.
 RESULT_FILE_VARIABLE = "_PC_RESULT_FILE"
 
-# The arguments are the playbook's name and its variables, so no text of the user is part of the script. The
-# summary of a failure becomes the container's termination message, which ``status`` shows. An image with
-# release 0.2.0 of the collection writes no result file, so its reason code is taken from the log.
+# The Jobs' accounts may replace ConfigMaps, but not CronJobs. So the hash is an argument, and nothing is
+# unpacked unless it matches.
+UNPACK_PROGRAM = f"""\
+import hashlib, io, pathlib, sys, tarfile
+archive = b"".join(path.read_bytes() for path in sorted(pathlib.Path(sys.argv[1]).glob("part-*")))
+if hashlib.sha256(archive).hexdigest() != sys.argv[2]:
+    print("A ConfigMap of the collection was changed or deleted. Run the schedule playbook again.")
+    sys.exit({EXIT_COLLECTION_CHANGED})
+tarfile.open(fileobj=io.BytesIO(archive)).extractall("collections")
+"""
+# No text of the user is part of the script. The summary of a failure becomes the container's termination
+# message, which ``status`` shows. Ansible's own Python unpacks, because an image may have no tar.
 SCRIPT = f"""\
-playbook=$1 variables=$2
-export {RESULT_FILE_VARIABLE}="$PWD/result" ANSIBLE_LOG_PATH="$PWD/log"
+parts=$1 sha256=$2 playbook=$3 variables=$4
+export {RESULT_FILE_VARIABLE}="$PWD/result" ANSIBLE_COLLECTIONS_PATH="$PWD/collections"
 run() {{ "$@" 2>&1 & child=$!; wait "$child"; }}
 trap 'kill "$child"; wait; exit 143' TERM
-command -v ansible-playbook >/dev/null || {{ echo "ansible-playbook not found"; exit {EXIT_NO_ANSIBLE}; }}
+ansible=$(command -v ansible-playbook) || {{ echo "ansible-playbook not found"; exit {EXIT_NO_ANSIBLE}; }}
+read -r shebang <"$ansible"
+${{shebang#??}} -W ignore -c '{UNPACK_PROGRAM}' "$parts" "$sha256" || exit
 attempt=1
 while :; do
-  : >result; : >log
+  : >result
   run ansible-playbook "robustmq.placement_center.$playbook" -e "$variables" && exit 0
   code=$?
-  if [ ! -s result ]; then
-    case $(ansible-doc --json robustmq.placement_center.pc_health 2>/dev/null) in
-      "{{}}") exit {EXIT_NO_COLLECTION} ;;
-    esac
-    sed -n 's/.*Result: *FAILED with reason code \\([a-z_]*\\).*/\\1/p' log >result
-  fi
   {{ read -r reason; read -r summary; }} <result
   case $playbook:$reason in
     backup:asleep) echo "The cluster is hibernated, so no backup is needed."; exit 0 ;;
@@ -51,9 +57,10 @@ exit "$code"
 """
 
 
-def build_command(playbook: str, variables: Options) -> list[str]:
+def build_command(playbook: str, variables: Options, archive_sha256: str) -> list[str]:
     """Return the container's command. Neither the kubelet, the shell nor Ansible expands the variables."""
-    words = ["/bin/sh", "-c", SCRIPT, "sh", playbook, json.dumps(_mark_unsafe(variables), sort_keys=True)]
+    extra_vars = json.dumps(_mark_unsafe(variables), sort_keys=True)
+    words = ["/bin/sh", "-c", SCRIPT, "sh", MOUNT_PATH, archive_sha256, playbook, extra_vars]
     return [word.replace("$", "$$") for word in words]  # the kubelet expands $(NAME), and turns $$ into $
 
 

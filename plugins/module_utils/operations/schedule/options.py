@@ -14,7 +14,7 @@ from ...cluster.names import AUTO_PROFILE
 from ...engine.option_spelling import find_time_unit, normalize_option
 from ...server.profiles import PROFILES
 from . import cron
-from .render import PLAYBOOKS
+from .render import DEFAULT_IMAGE, PLAYBOOKS
 
 _COMMON = ("pc_profile", "pc_request_timeout", "pc_max_lag")
 _MOVER = (
@@ -35,6 +35,7 @@ VARIABLES_BY_PLAYBOOK = {
         *("pc_min_free_percent", "pc_metrics_dest", "pc_status_probe", "pc_mqtt_secret"),
     ),
 }
+PACKAGE_BY_VARIABLE = {"pc_checks": "jmespath", "pc_status_probe": "paho-mqtt"}  # not in the default image
 DRILL_NAMESPACE_HINT = "Create an empty namespace, and set ``pc_drill_namespace`` to its name."
 SIGNING_KEY_FILE = "pc_backup_signing_key_file"
 CRON_HINT = 'Use five fields (minute, hour, day of month, month, day of week), for example "15 3 * * *".'
@@ -103,6 +104,20 @@ def select_variables(playbook: str, variables: Options) -> Object:
             )
         selected["pc_metrics_dest"] = dest
     return selected
+
+
+def check_image_has_packages(image: str, variables: Options) -> None:
+    """Raise BadInput if a Job's variable needs a Python package that the default image does not have."""
+    for name, package in PACKAGE_BY_VARIABLE.items():
+        if image == DEFAULT_IMAGE and variables.get(name):
+            raise BadInput(
+                name,
+                variables[name],
+                f"the scheduled status would need the Python package {package}, which the image {image} does"
+                " not have.",
+                f"Set ``pc_schedule_image`` to an image that adds {package} to that image, or unset"
+                f" ``{name}`` for this playbook.",
+            )
 
 
 def _normalize(name: str, value: t.Any) -> t.Any:

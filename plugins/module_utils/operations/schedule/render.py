@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Builds the CronJobs, their accounts and the Pushgateway. Pure."""
+"""Builds the CronJobs, their accounts and ConfigMaps, and the Pushgateway. Pure."""
 
 from __future__ import annotations
 
@@ -8,16 +8,18 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ...base.aliases import Object, Options
+from ...base.version import COLLECTION_VERSION
 from ...cluster.broker_names import get_credentials_name
 from ...cluster.names import KEY_PREFIX, get_cronjob_name, get_pushgateway_name
-from ...cluster.schedule_names import CLUSTER_LABEL, CONTAINER, build_labels
+from ...cluster.schedule_names import CLUSTER_LABEL, CONTAINER, JOB_VARIABLE, VERSION_ANNOTATION, build_labels
 from ...k8s.rbac import needs, table
 from ...k8s.rbac.model import Need, Scope, Target, render_rules
 from ...k8s.security import CONTAINER_SECURITY_CONTEXT, DEFAULT_RUN_AS_USER, build_pod_security_context
 from ...records.names import list_possible_broker_names
 from ...render.pod_specs import NATIVE_SIDECAR_ANNOTATIONS, disable_mesh_injection
 from ..backup.plan import resolve_source
-from . import admission, command, cron
+from . import admission, collection_parts, command, cron
+from .collection_parts import CollectionParts
 
 PLAYBOOKS = ("backup", "drill", "status")
 WRITING_PLAYBOOKS = ("backup", "drill")  # their Jobs may patch PersistentVolumes
@@ -27,6 +29,8 @@ METRICS_LABEL = f"{KEY_PREFIX}metrics"
 DRILL_NAMESPACE_ANNOTATION = f"{KEY_PREFIX}drill-namespace"
 RBAC_GROUP = "rbac.authorization.k8s.io"
 PUSHGATEWAY_PORT = 9091
+# This image has ansible-core and the Kubernetes client, but no collection, no paho-mqtt and no jmespath.
+DEFAULT_IMAGE = "quay.io/operator-framework/ansible-operator:v1.42.3"
 DEFAULT_PUSHGATEWAY_IMAGE = "docker.io/prom/pushgateway:v1.11.3"
 STATUS_DEADLINE_SECONDS, MIN_DEADLINE_SECONDS, STEPS_PER_DEADLINE = 600, 7200, 8
 # The root file system is read-only, and the user may have no entry in /etc/passwd.
@@ -38,6 +42,7 @@ ENVIRONMENT = {
     "ANSIBLE_NOCOLOR": "true",
     "ANSIBLE_LOCALHOST_WARNING": "false",
     "ANSIBLE_INVENTORY_UNPARSED_WARNING": "false",
+    JOB_VARIABLE: "true",
 }
 
 
@@ -48,7 +53,8 @@ class ScheduleSpec:
     namespace: str
     name: str
     schedules: t.Mapping[str, str]  # playbook -> cron expression
-    image: str
+    collection: CollectionParts
+    image: str = DEFAULT_IMAGE
     time_zone: str = "Etc/UTC"
     variables: t.Mapping[str, Options] = field(default_factory=dict)  # for each playbook
     pushgateway_image: str = DEFAULT_PUSHGATEWAY_IMAGE
@@ -69,7 +75,7 @@ def build_objects(spec: ScheduleSpec) -> list[Object]:
     The admission policy comes before the permissions that it limits. The CronJobs come last, so that no Job
     starts early.
     """
-    objects, cronjobs = _build_admission_policy(spec), []
+    objects, cronjobs = [*_build_admission_policy(spec), *_build_configmaps(spec)], []
     for playbook in PLAYBOOKS:
         if playbook not in spec.schedules:
             continue
@@ -101,6 +107,13 @@ def _build_object(
         }
         metadata["ownerReferences"] = [owner]
     return {"apiVersion": api_version, "kind": kind, "metadata": metadata, **fields}
+
+
+def _build_configmaps(spec: ScheduleSpec) -> list[Object]:
+    return [
+        _build_object(spec, "v1", "ConfigMap", name, spec.namespace, immutable=True, binaryData=data)
+        for name, data in spec.collection.data_by_configmap.items()
+    ]
 
 
 def _build_account_name(spec: ScheduleSpec, playbook: str) -> str:
@@ -188,10 +201,13 @@ def _build_cronjob(spec: ScheduleSpec, playbook: str, variables: Options) -> Obj
     container = {
         "name": CONTAINER,
         "image": spec.image,
-        "command": command.build_command(playbook, variables),
+        "command": command.build_command(playbook, variables, spec.collection.sha256),
         "workingDir": "/tmp",
         "env": [{"name": name, "value": value} for name, value in ENVIRONMENT.items()],
-        "volumeMounts": [{"name": "tmp", "mountPath": "/tmp"}],
+        "volumeMounts": [
+            {"name": "tmp", "mountPath": "/tmp"},
+            {"name": collection_parts.VOLUME, "mountPath": collection_parts.MOUNT_PATH, "readOnly": True},
+        ],
         "terminationMessagePolicy": "FallbackToLogsOnError",
         "resources": {"requests": {"cpu": "50m", "memory": "192Mi"}, "limits": {"cpu": "1", "memory": "1Gi"}},
     }
@@ -205,7 +221,7 @@ def _build_cronjob(spec: ScheduleSpec, playbook: str, variables: Options) -> Obj
         container,
         restartPolicy="Never",
         serviceAccountName=_build_account_name(spec, playbook),
-        volumes=[{"name": "tmp", "emptyDir": {}}],
+        volumes=[{"name": "tmp", "emptyDir": {}}, spec.collection.build_volume()],
     )
     if playbook == "status":
         deadline_seconds = STATUS_DEADLINE_SECONDS + variables.get("pc_measure_timeout", 0)
@@ -239,7 +255,7 @@ def _build_cronjob(spec: ScheduleSpec, playbook: str, variables: Options) -> Obj
     }
     name = get_cronjob_name(spec.name, playbook)
     cronjob = _build_object(spec, "batch/v1", "CronJob", name, spec.namespace, spec=cronjob_spec)
-    cronjob["metadata"]["labels"] = labels
+    cronjob["metadata"] |= {"labels": labels, "annotations": {VERSION_ANNOTATION: COLLECTION_VERSION}}
     return cronjob
 
 

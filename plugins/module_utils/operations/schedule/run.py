@@ -4,9 +4,14 @@
 
 from __future__ import annotations
 
+import os
+import pathlib
 import typing as t
 from dataclasses import dataclass
 
+from ...backups.methods import DEFAULT_METHOD
+from ...backups.outside_copies import list_save_commands
+from ...backups.store import BackupStore
 from ...base.aliases import Object
 from ...base.errors import BadInput, Forbidden, InvalidObject, Refused
 from ...base.untrusted import read_record
@@ -16,26 +21,26 @@ from ...cluster.managed_broker import find_managed_broker
 from ...cluster.model import Reason
 from ...cluster.object_defaults import OBJECT_DEFAULTS_SPEC
 from ...cluster.scrapers import choose_scrapers
+from ...copies.mover_options import get_default_secret_name
 from ...engine.context import ModuleContext
 from ...engine.operation import Operation, Plan, run_operation
 from ...engine.schedules import is_suspended_by_destroy, set_suspended
 from ...k8s.client import Kube, require_statefulset
-from ...k8s.objects import get_owner_uids, strip_server_fields
+from ...k8s.objects import get_owner_uids, get_true_condition_types, strip_server_fields
 from ...k8s.option_validation import validate_pinned_image
 from ...k8s.pod_references import find_configmap_and_secret_references
 from ...k8s.security import DEFAULT_RUN_AS_USER, get_openshift_project_uid
 from ...records.names import list_possible_broker_names
 from ...render.redacted_diff import build_diff
-from . import admission, cluster_rights, cron, options, render
+from . import admission, cluster_rights, collection_parts, cron, options, render
 from .backup_checks import check_backup_settings
 
 # In the order of deletion. The ServiceAccount follows its Roles, because it records the drill's namespace.
 # The admission policy is deleted after all of these.
 KINDS = (
-    *("CronJob", "Deployment", "Service", "NetworkPolicy"),
+    *("CronJob", "ConfigMap", "Deployment", "Service", "NetworkPolicy"),
     *("ClusterRoleBinding", "ClusterRole", "RoleBinding", "Role", "ServiceAccount"),
 )
-EXAMPLE_IMAGE = "registry.example.com/placement-center-ee:build-1"
 SHOWN_RUNS = 3
 ObjectKey = tuple[str, str, str]  # kind, namespace and name
 
@@ -61,15 +66,22 @@ class Schedule(Operation):
         ctx = self.ctx
         self._schedules = options.parse_schedules(ctx.params["schedules"])
         warnings: list[Reason] = []
-        desired = render.build_objects(_build_spec(ctx, self._schedules, warnings)) if self._schedules else []
+        spec = _build_spec(ctx, self._schedules, warnings) if self._schedules else None
+        desired = render.build_objects(spec) if spec else []
         existing = _find_existing_objects(ctx)
+        damaged = _find_damaged_configmaps(ctx, desired, existing)
         # The CronJobs are checked first, because a mistake is most likely to be in them.
-        planned = {_get_key(obj): _plan_change(ctx.kube, obj, existing) for obj in reversed(desired)}
+        planned = {
+            _get_key(obj): obj if _get_key(obj) in damaged else _plan_change(ctx.kube, obj, existing)
+            for obj in reversed(desired)
+        }
         changes = {key: obj for key, obj in reversed(planned.items()) if obj}
         self._to_apply = [obj for obj in desired if _get_key(obj) in changes]
         desired_keys = set(map(_get_key, desired))
-        self._to_delete = [obj for key, obj in existing.items() if key not in desired_keys]
+        unwanted = [obj for key, obj in existing.items() if key not in desired_keys]
+        self._to_delete = [*damaged.values(), *(obj for obj in unwanted if obj["kind"] != "ConfigMap")]
         self._blocked_jobs = _find_blocked_jobs(ctx, [obj for key, obj in existing.items() if key in changes])
+        self._old_configmaps = self._select_unused([obj for obj in unwanted if obj["kind"] == "ConfigMap"])
 
         kept = {key: obj for key, obj in existing.items() if key[0] == "CronJob" and key in desired_keys}
         self._resumed = list(filter(is_suspended_by_destroy, kept.values()))
@@ -82,15 +94,31 @@ class Schedule(Operation):
             if obj["kind"] == "CronJob"
         ]
         applied = self._to_apply + [each for each in self._resumed if _get_key(each) not in changes]
-        self.result = _build_result(ctx, cronjobs, applied, [*self._to_delete, *self._blocked_jobs])
+        deleted = [*self._to_delete, *self._old_configmaps]
+        self.result = _build_result(ctx, cronjobs, applied, [*deleted, *self._blocked_jobs])
         self.result["diff"] = [_build_diff(existing.get(key), obj) for key, obj in changes.items()]
-        self.result["diff"] += [{**build_diff(obj, obj), "after": ""} for obj in self._to_delete]
+        self.result["diff"] += [{**_build_diff(obj, obj), "after": ""} for obj in deleted]
+        if spec and "backup" in spec.schedules:
+            self.result |= _describe_first_backup(ctx, spec)
         self.result["warnings"] += [f"{each.code}: {each.message}" for each in dict.fromkeys(warnings)]
         return Plan(self.result["changed"], {})
 
+    def _select_unused(self, configmaps: list[Object]) -> list[Object]:
+        """Return the ConfigMaps that no unfinished Job needs. The replacement of an evicted pod would."""
+        if not configmaps or not self._schedules:
+            return configmaps
+        blocked = set(map(_get_key, self._blocked_jobs))
+        in_use = {
+            name
+            for job in _list_own_objects(self.ctx, "Job", self.ctx.namespace)
+            if _get_key(job) not in blocked and not get_true_condition_types(job) & {"Complete", "Failed"}
+            for name in collection_parts.list_mounted_configmaps(job)
+        }
+        return [obj for obj in configmaps if obj["metadata"]["name"] not in in_use]
+
     def check(self) -> None:
         """Send the deletions as dry runs."""
-        for obj in (*self._to_delete, *self._blocked_jobs):
+        for obj in (*self._to_delete, *self._blocked_jobs, *self._old_configmaps):
             self.ctx.kube.delete(obj, dry_run=True)
 
     def act(self) -> Object:
@@ -99,7 +127,8 @@ class Schedule(Operation):
         for obj in self._to_delete:
             ctx.kube.delete(obj)
         _apply_policy_first(ctx, self._to_apply, render.needs_admission_policy(self._schedules))
-        for obj in self._blocked_jobs:
+        # A Job may have started from an old CronJob since the plan was made.
+        for obj in (*self._blocked_jobs, *self._select_unused(self._old_configmaps)):
             ctx.kube.delete(obj)
         for cronjob in self._resumed:  # last, because a missed run starts at once
             set_suspended(ctx, cronjob, is_suspended=False)
@@ -126,10 +155,7 @@ def _build_spec(
     :param warnings: is extended with the warnings about the options.
     """
     params = ctx.params
-    if not params["image"]:
-        hint = "Set ``pc_schedule_image`` to an execution environment image that contains this collection."
-        raise BadInput("image", "", "the scheduled Jobs need an image.", hint)
-    image = validate_pinned_image("image", params["image"], EXAMPLE_IMAGE)
+    image = validate_pinned_image("image", params["image"] or render.DEFAULT_IMAGE, render.DEFAULT_IMAGE)
     pushgateway_image = validate_pinned_image(
         "pushgateway_image", params["pushgateway_image"], render.DEFAULT_PUSHGATEWAY_IMAGE
     )
@@ -142,6 +168,7 @@ def _build_spec(
         variables[playbook] |= {f"pc_{name}": params[name] for name in OBJECT_DEFAULTS_SPEC if params[name]}
     if "pc_checks" in variables.get("status", {}):
         _check_custom_checks(variables["status"]["pc_checks"])
+    options.check_image_has_packages(image, variables.get("status", {}))
     if "drill" in variables:
         _check_drill_namespace(ctx, str(variables["drill"]["pc_drill_namespace"]))
 
@@ -156,6 +183,7 @@ def _build_spec(
         ctx.namespace,
         ctx.name,
         schedules,
+        collection_parts.split_archive(ctx.name, _read_archive()),
         image,
         time_zone=params["time_zone"],
         variables=variables,
@@ -167,6 +195,28 @@ def _build_spec(
         namespace_uid=namespace.get("metadata", {}).get("uid", ""),
         add_defaults=ctx.object_defaults.add_defaults,
     )
+
+
+def _read_archive() -> bytes:
+    return pathlib.Path(os.environ[collection_parts.ARCHIVE_FILE_VARIABLE]).read_bytes()
+
+
+def _describe_first_backup(ctx: ModuleContext, spec: render.ScheduleSpec) -> Object:
+    """Return how to start the first backup and what to save then, because few users read a Job's log.
+
+    The result is empty if the backup's destination has a backup already.
+    """
+    variables = spec.variables["backup"]
+    is_restic = variables.get("pc_backup_method") != DEFAULT_METHOD
+    commands = list_save_commands(
+        BackupStore(ctx.kube, ctx.namespace, ctx.name),
+        repository=variables.get("pc_backup_repository", "") if is_restic else "",
+        repository_secret=variables.get("pc_backup_secret") or get_default_secret_name(ctx.name),
+    )
+    cronjob = names.get_cronjob_name(ctx.name, "backup")
+    job = f"{cronjob}-t{int(ctx.kube.now()) % 100_000}"  # the Job of a failed attempt keeps its name
+    start = f"kubectl create job {job} -n {ctx.namespace} --from=cronjob/{cronjob}"
+    return {"first_backup": start, "keep_outside": commands} if commands else {}
 
 
 def _find_tls_secret(ctx: ModuleContext) -> str:
@@ -222,6 +272,21 @@ def _find_existing_objects(ctx: ModuleContext) -> dict[ObjectKey, Object]:
     return {_get_key(obj): obj for obj in (*found, *cluster_rights.find_policy(ctx))}
 
 
+def _find_damaged_configmaps(
+    ctx: ModuleContext, desired: t.Sequence[Object], existing: t.Mapping[ObjectKey, Object]
+) -> dict[ObjectKey, Object]:
+    """Return the stored ConfigMaps that have the name of a part of the collection, but another content."""
+    damaged = {}
+    for obj in desired:
+        kind, namespace, name = key = _get_key(obj)
+        if kind != "ConfigMap":
+            continue
+        stored = existing.get(key) or ctx.kube.get(kind, name, namespace)
+        if stored and not (key in existing and collection_parts.has_same_content(stored, obj)):
+            damaged[key] = stored
+    return damaged
+
+
 def _plan_change(kube: Kube, obj: Object, existing: t.Mapping[ObjectKey, Object]) -> Object | None:
     """Apply the object as a dry run, and return the result; None if a real apply would change nothing.
 
@@ -263,7 +328,14 @@ def _plan_change(kube: Kube, obj: Object, existing: t.Mapping[ObjectKey, Object]
 
 
 def _build_diff(current: Object | None, planned: Object) -> dict[str, str]:
-    return build_diff(current and {**current, "apiVersion": planned["apiVersion"]}, planned)
+    """Return the diff of an object, without the content of a part of the collection."""
+    # An item of a list has no apiVersion.
+    version = {key: planned[key] for key in planned.keys() & {"apiVersion"}}
+    before, after = (
+        {key: value for key, value in obj.items() if key != "binaryData"} | version
+        for obj in (current or {}, planned)
+    )
+    return build_diff(before if current else None, after)
 
 
 def _find_blocked_jobs(ctx: ModuleContext, changed_objects: t.Sequence[Object]) -> list[Object]:

@@ -1,15 +1,17 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Warns about schedules that are suspended or overdue, or whose Jobs fail or cannot start."""
+"""Warns about schedules that are suspended, overdue or outdated, or whose Jobs fail or cannot start."""
 
 from __future__ import annotations
 
 import json
+import re
 import typing as t
 
 from ...base.aliases import Object
 from ...base.errors import PcError, end_sentence
 from ...base.redact import format_safe_excerpt
+from ...base.version import COLLECTION_VERSION
 from ...cluster import schedule_names
 from ...cluster.model import Reason
 from ...cluster.views import parse_timestamp
@@ -22,7 +24,7 @@ MAX_CAUSE_LENGTH = 700
 OVERDUE_SECONDS = 120
 CAUSE_BY_EXIT_CODE = {
     command.EXIT_NO_ANSIBLE: "the image does not contain ansible-playbook",
-    command.EXIT_NO_COLLECTION: "the image does not contain the collection robustmq.placement_center",
+    command.EXIT_COLLECTION_CHANGED: "a ConfigMap with a part of the collection was changed or deleted",
 }
 
 
@@ -39,7 +41,32 @@ def check_scheduled_jobs(kube: Kube, namespace: str, name: str) -> list[Reason]:
     except PcError:
         return []
     stopped = [reason for cronjob in cronjobs for reason in check_schedule_runs(cronjob, kube.now())]
-    return find_failed_schedules(cronjobs, jobs, pods, events) + stopped
+    return find_failed_schedules(cronjobs, jobs, pods, events) + stopped + find_outdated_schedules(cronjobs)
+
+
+def find_outdated_schedules(cronjobs: t.Sequence[Object]) -> list[Reason]:
+    """Return a warning for each CronJob whose Jobs run an older release of the collection than this one."""
+    warnings = []
+    for metadata in (cronjob["metadata"] for cronjob in cronjobs):
+        version = _parse_version(
+            (metadata.get("annotations") or {}).get(schedule_names.VERSION_ANNOTATION, "")
+        )
+        if version >= _parse_version(COLLECTION_VERSION):
+            continue
+        source = (
+            f"runs release {'.'.join(map(str, version))} of the collection"
+            if version
+            else "comes from an earlier release, and runs the collection that its image contains"
+        )
+        text = f"CronJob {metadata['name']} {source}. This run uses release {COLLECTION_VERSION}."
+        warnings.append(Reason("schedule_outdated", text))
+    return warnings
+
+
+def _parse_version(text: str) -> tuple[int, ...]:
+    """Return the three numbers of a release; an empty tuple if the text is not a version."""
+    match = re.match(r"(\d{1,9})\.(\d{1,9})\.(\d{1,9})", text)
+    return tuple(map(int, match.groups())) if match else ()
 
 
 def check_schedule_runs(cronjob: Object, now: float) -> list[Reason]:

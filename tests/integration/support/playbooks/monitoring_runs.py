@@ -8,7 +8,8 @@ import pathlib
 import typing as t
 
 from tests.integration.support.cluster import Cluster
-from tests.integration.support.services.monitoring import Monitoring, load_schedule_images
+from tests.integration.support.playbooks.schedule_runs import create_schedules
+from tests.integration.support.services.monitoring import Monitoring
 
 
 def set_up_monitoring(cluster: Cluster, folder: pathlib.Path, **variables: t.Any) -> Monitoring:
@@ -22,8 +23,5 @@ def set_up_monitoring(cluster: Cluster, folder: pathlib.Path, **variables: t.Any
 
 
 def schedule_every_minute(cluster: Cluster, *playbooks: str, **variables: t.Any) -> None:
-    """Create CronJobs that run these playbooks from an image with this checkout."""
-    schedules = dict.fromkeys(playbooks, "* * * * *")
-    cluster.play_successfully(
-        "schedule", pc_schedules=schedules, pc_schedule_image=load_schedule_images(), **variables
-    )
+    """Create CronJobs that run these playbooks."""
+    create_schedules(cluster, *playbooks, at="* * * * *", **variables)

@@ -17,7 +17,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import urllib3
 import yaml
 
-from testbed import artifacts, conda, execution_environment, images, packages, paths
+from testbed import artifacts, conda, images, job_image, packages, paths
 from tests.integration.support.cluster import Object, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.services.local_programs import (
@@ -43,15 +43,10 @@ def build_pushgateway() -> pathlib.Path:
     return binary
 
 
-def load_schedule_images() -> str:
-    """Import the Pushgateway and an execution environment with this checkout. Return the latter's name."""
+def load_schedule_images() -> None:
+    """Import the stand-ins for the default images of the Pushgateway and of the scheduled Jobs."""
     images.import_missing([images.build_pushgateway_spec(build_pushgateway())])
-    return execution_environment.load_image()
-
-
-def load_image_without_collection() -> str:
-    """Import an execution environment that does not contain this collection, and return its name."""
-    return execution_environment.load_image(with_collection=False)
+    job_image.load_published_image()
 
 
 def install_operator_crds() -> None:
@@ -249,7 +244,7 @@ class Monitoring:
         return content
 
     def _build_kubelet_job(self) -> Object:
-        """Return the job that reads the namespace's volume metrics through the API server's node proxy."""
+        """Return the job that reads the namespace's volume and memory metrics through the node proxy."""
         kubeconfig = json.loads(kubectl("config", "view", "--raw", "--minify", "-o", "json"))
         server, user = kubeconfig["clusters"][0]["cluster"], kubeconfig["users"][0]["user"]
         pem_data = {
@@ -260,7 +255,7 @@ class Monitoring:
         for name, data in pem_data.items():
             (self._work_dir / name).write_bytes(base64.b64decode(data))
         nodes = kubectl("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}").split()
-        own_volumes = f"kubelet_volume_stats_.*;{self._namespace}"
+        own_series = f"(kubelet_volume_stats_.*|container_memory_rss);{self._namespace}"
         return {
             "job_name": "kubelet",
             "scrape_interval": "10s",  # how often the testbed's kubelet measures volumes
@@ -269,12 +264,13 @@ class Monitoring:
             "static_configs": [
                 {
                     "targets": [server["server"].removeprefix("https://")],
-                    "labels": {"node": node, "__metrics_path__": f"/api/v1/nodes/{node}/proxy/metrics"},
+                    "labels": {"node": node, "__metrics_path__": f"/api/v1/nodes/{node}/proxy/{path}"},
                 }
                 for node in nodes
+                for path in ("metrics", "metrics/cadvisor")
             ],
             "metric_relabel_configs": [
-                {"action": "keep", "source_labels": ["__name__", "namespace"], "regex": own_volumes}
+                {"action": "keep", "source_labels": ["__name__", "namespace"], "regex": own_series}
             ],
         }
 

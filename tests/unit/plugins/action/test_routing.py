@@ -22,8 +22,8 @@ ROUTED = [
     *("apply", "backup", "drill", "partition_step", "pvc_grow", "replace_member"),
     *("restart", "restore", "rollback", "stage"),
 ]
-WITH_OWN_ACTION = ["health", "history", "summary", "variables"]
-NO_PROGRESS = ["destroy", "evidence", "pause", "protect", "report", "schedule", "backup_info", "pvc_check"]
+WITH_OWN_ACTION = ["health", "history", "schedule", "summary", "variables"]
+NO_PROGRESS = ["destroy", "evidence", "pause", "protect", "report", "backup_info", "pvc_check"]
 
 RESOLVE_SCRIPT = """
 import json, sys

@@ -74,14 +74,19 @@ CHECKED_AT, LEADERS = (
 )
 AT_RISK, MISSING = format_status_series("quorum_at_risk"), format_status_series("missing_records", pod="pc-1")
 EXPIRY = format_status_series("credentials_expiry_timestamp_seconds", used_by="backup")
-CRON_JOB = format_series("kube_cronjob_info", cronjob="pc-status")
+PHASE = format_series("kube_pod_status_phase", pod="pc-1", phase="Running")
+MEMORY = format_series("container_memory_rss", pod="pc-1")
+DUE_AT, ACTIVE, SUCCEEDED_AT = (
+    format_series(f"kube_cronjob_status_{name}", cronjob="pc-backup")
+    for name in ("last_schedule_time", "active", "last_successful_time")
+)
 
 HEALTHY: Series = {
     **dict.fromkeys((REPLICAS, READY), always(3)),
     CREATED: always(-30 * DAY),
     **dict.fromkeys((BACKUP, DRILL), always(0)),
     **dict.fromkeys((RESTARTS, FAILURES, AT_RISK, MISSING), always(0)),
-    **dict.fromkeys((UP, LEADERS, CRON_JOB, format_status_series("status_success")), always(1)),
+    **dict.fromkeys((UP, LEADERS, PHASE, MEMORY, format_status_series("status_success")), always(1)),
     **{
         format_series("kube_lease_owner", lease=f"pc-last-{playbook}"): always(1)
         for playbook in ("backup", "drill")
@@ -108,6 +113,25 @@ def hold_lease(operation: str, minutes: int, is_killed: bool = False) -> Series:
 
 def fail_operation(operation: str, reason: str) -> Series:
     return {format_status_series("operation_success", operation=operation, reason=reason): during(0, None)}
+
+
+def record_failure(operation: str, reason: str) -> Series:
+    return {
+        format_series("kube_lease_owner", lease=f"pc-last-{operation}", lease_holder=reason): during(1, None)
+    }
+
+
+def run_job(minutes: int, last_phase: str) -> Series:
+    """Return the series of a scheduled Job that is active for some minutes, after a good night before."""
+    pod = {"pod": "pc-backup-29000000-abcde"}
+    succeeded_from = START + minutes if last_phase == "Succeeded" else MINUTES + 1
+    phase = "Pending" if last_phase == "Pending" else "Running"
+    return {
+        DUE_AT: during(60 * START, 1),
+        ACTIVE: during(1, 0, minutes),
+        SUCCEEDED_AT: lambda minute: 60 * succeeded_from if minute >= succeeded_from else 2,
+        format_series("kube_pod_status_phase", phase=phase, **pod): during(1, None, minutes),
+    }
 
 
 def recreate_pod(at_minute: int) -> Series:
@@ -142,11 +166,11 @@ def push_from_fleet(checked_at: Values, host: str = "europe", **values: int) -> 
 
 BAD_STATUS: Series = {LEADERS: during(0, 1, 60), AT_RISK: during(1, 0, 60), MISSING: during(5, 0, 60)}
 NO_STATUS: Series = {name: always(None) for name in HEALTHY if name.startswith("placement_center_")}
+NO_VOLUMES: Series = {name: always(None) for name in HEALTHY if name.startswith("kubelet_")}
 
 # Scenario -> the series that differ from HEALTHY, and every alert that fires at any time.
 SCENARIOS: dict[str, tuple[Series, str]] = {
     "healthy": ({}, ""),
-    "no status schedule": ({**NO_STATUS, CRON_JOB: always(None)}, ""),
     "one member by design": ({REPLICAS: always(1), READY: always(1), AT_RISK: always(1)}, ""),
     "slow upgrade": (
         {
@@ -193,10 +217,7 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
     "a new volume is filled": ({FREE: during(600, 990)}, ""),
     "a volume is mostly full and stable": ({FREE: always(200)}, ""),
     "status finds no leader": ({LEADERS: during(0, 1)}, "NoLeader"),
-    "two members are lost": (
-        {**NO_STATUS, CRON_JOB: always(None), READY: during(1, 3)},
-        "NoLeader MemberDown",
-    ),
+    "two members are lost": ({**NO_STATUS, READY: during(1, 3)}, "NoLeader MemberDown MonitoringSilent"),
     "one of three members is lost": ({READY: during(2, 3)}, "QuorumAtRisk MemberDown"),
     "one of five members is lost": ({REPLICAS: always(5), READY: during(4, 5)}, "MemberDown"),
     "lost during a backup": ({**hold_lease("backup", 120), READY: during(2, 3)}, "QuorumAtRisk MemberDown"),
@@ -274,6 +295,19 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
     "old restore test": ({DRILL: always(-8 * DAY)}, "RestoreTestTooOld"),
     "broken repository": (fail_operation("backup", "repository_unreachable"), "BackupFailed"),
     "failed restore test": (fail_operation("drill", "drill_failed"), "BackupFailed"),
+    "a backup fails between two checks": (record_failure("backup", "repository_forbidden"), "BackupFailed"),
+    "a manual backup meets an upgrade": (record_failure("backup", "operation_running"), ""),
+    "a slow Job succeeds": (run_job(40, "Succeeded"), ""),
+    "a Job fails": (run_job(1, "Failed"), "BackupFailed"),
+    "the first Job fails": (
+        {**run_job(1, "Failed"), DUE_AT: during(1, None), SUCCEEDED_AT: always(None)},
+        "BackupFailed",
+    ),
+    "frequent Jobs fail": (
+        {DUE_AT: lambda minute: minute // 3 * 180, ACTIVE: lambda minute: int(minute % 3 == 0)},
+        "BackupFailed",
+    ),
+    "a Job's image cannot be pulled": (run_job(MINUTES, "Pending"), "BackupNotStarted"),
     "credentials expire": ({EXPIRY: always(6 * DAY)}, "CredentialsExpiring"),
     "expired credentials of a past upgrade": ({EXPIRY.replace("backup", "upgrade"): always(0)}, ""),
     "an earlier fleet run saw hibernation": (
@@ -299,7 +333,13 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
         {CHECKED_AT: always(-DAY), LEADERS: always(0)},
         "MonitoringSilent",
     ),
-    "a new status schedule": ({**NO_STATUS, CRON_JOB: during(1, None)}, ""),
+    "the first status run is an hour away": (
+        {
+            name: lambda minute, name=name: HEALTHY[name](minute) if minute >= START else None
+            for name in NO_STATUS
+        },  # type: ignore[misc]
+        "",
+    ),
     "status has stopped": ({CHECKED_AT: always(0)}, "MonitoringSilent"),
     "status never ran": (NO_STATUS, "MonitoringSilent"),
     "status cannot read": ({format_status_series("status_success"): always(0)}, "MonitoringSilent"),
@@ -307,6 +347,18 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
         {name: always(None) for name in HEALTHY if name.startswith("kube_")},
         "MonitoringSilent",
     ),
+    "no metrics of pods": ({PHASE: always(None)}, "MonitoringSilent"),
+    "no metrics of CronJobs": (
+        {
+            format_series("kube_pod_status_phase", pod="pc-backup-29000000-abcde", phase="Succeeded"): always(
+                1
+            )
+        },
+        "MonitoringSilent",
+    ),
+    "the kubelets are not scraped": (NO_VOLUMES, "MonitoringSilent"),
+    "hostPath volumes": ({**NO_VOLUMES, format_series("kubelet_running_pods"): always(9)}, ""),
+    "cAdvisor is not scraped": ({MEMORY: always(None)}, "MonitoringSilent"),
     "the members are not scraped": ({UP: during(0, 1)}, "MonitoringSilent"),
 }
 

@@ -12,14 +12,18 @@ import pytest
 import yaml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.schedule import (
+    collection_parts,
     command,
     options,
     render,
 )
 
+from testbed.job_image import PUBLISHED_IMAGE
+
 ROOT = pathlib.Path(__file__).parents[6]
 NAME = "placement-center"
 ALL_SCHEDULES = dict.fromkeys(render.PLAYBOOKS, "0 3 * * *")
+COLLECTION = collection_parts.split_archive(NAME, b"archive")
 
 
 def flatten_rules(rules):
@@ -34,8 +38,9 @@ def flatten_rules(rules):
 
 def build_schedule_objects(namespace="mq", name=NAME, **variables):
     variables = {"drill": {"pc_drill_namespace": "scratch"}, **variables}
+    collection = collection_parts.split_archive(name, b"archive")
     return render.build_objects(
-        render.ScheduleSpec(namespace, name, ALL_SCHEDULES, "ee:1", variables=variables)
+        render.ScheduleSpec(namespace, name, ALL_SCHEDULES, collection, variables=variables)
     )
 
 
@@ -43,7 +48,7 @@ def read_job_rules(playbook, **variables):
     """Return the permissions of a Job's Role and ClusterRole, by kind."""
     variables = {playbook: {"pc_drill_namespace": "scratch", **variables}}
     objects = render.build_objects(
-        render.ScheduleSpec("mq", NAME, {playbook: "@daily"}, "ee:1", variables=variables)
+        render.ScheduleSpec("mq", NAME, {playbook: "@daily"}, COLLECTION, variables=variables)
     )
     roles = [obj for obj in objects if "rules" in obj and obj["metadata"].get("namespace") != "scratch"]
     return {role["kind"]: flatten_rules(role["rules"]) for role in roles}
@@ -94,7 +99,7 @@ def test_schedule_playbook_forwards_exactly_the_variables_that_scheduled_jobs_ac
 @pytest.mark.parametrize("playbook", render.PLAYBOOKS)
 def test_admission_policy_precedes_and_names_every_account_that_writes_cluster_wide(playbook):
     variables = {"drill": {"pc_drill_namespace": "scratch"}}
-    spec = render.ScheduleSpec("mq", NAME, {playbook: "@daily"}, "ee:1", variables=variables)
+    spec = render.ScheduleSpec("mq", NAME, {playbook: "@daily"}, COLLECTION, variables=variables)
     objects = render.build_objects(spec)
     (role,) = (obj for obj in objects if obj["kind"] == "ClusterRole")
     writes = {entry[2] for entry in flatten_rules(role["rules"])} - {"get", "list"}
@@ -102,6 +107,11 @@ def test_admission_policy_precedes_and_names_every_account_that_writes_cluster_w
     policy = json.dumps(objects[0])
     assert (f"'system:serviceaccount:mq:{NAME}-schedule-{playbook}'" in policy) == bool(writes)
     assert ("'scratch'" in policy) == (playbook == "drill")
+
+
+def test_default_image_is_the_one_whose_contents_the_testbed_has():
+    assert render.DEFAULT_IMAGE == PUBLISHED_IMAGE
+    assert PUBLISHED_IMAGE in (ROOT / "requirements/job-image.in").read_text()
 
 
 def test_schedules_of_two_clusters_share_no_object_name():
@@ -153,7 +163,7 @@ def test_ttl_of_a_finished_scheduled_job_lasts_until_the_deadline_of_the_next_jo
 
 
 def test_job_variables_are_escaped_for_the_kubelet_and_for_ansible():
-    argument = command.build_command("backup", {"pc_annotations": {"a": "{{ 1 }}", "b": "$(HOME)"}})[-1]
+    argument = command.build_command("backup", {"pc_annotations": {"a": "{{ 1 }}", "b": "$(HOME)"}}, "")[-1]
     assert json.loads(argument) == {"pc_annotations": {"a": {"__ansible_unsafe": "{{ 1 }}"}, "b": "$$(HOME)"}}
 
 

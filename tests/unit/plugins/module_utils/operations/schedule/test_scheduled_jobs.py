@@ -5,8 +5,13 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.version import COLLECTION_VERSION
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.schedule_names import (
+    VERSION_ANNOTATION,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.status.scheduled_jobs import (
     find_failed_schedules,
+    find_outdated_schedules,
 )
 
 
@@ -53,6 +58,16 @@ def test_schedule_is_reported_as_failed_only_if_its_latest_job_failed_or_could_n
 ):
     message = describe_failures(jobs, events=events)
     assert expected in message and bool(message) == bool(expected)
+
+
+@pytest.mark.parametrize(
+    ("version", "is_outdated"),
+    [(None, True), ("nonsense", True), ("0.5.12", True), (COLLECTION_VERSION, False), ("0.100.0", False)],
+)
+def test_schedule_is_outdated_unless_its_release_is_this_one_or_a_later_one(version, is_outdated):
+    metadata = {"name": "cron", "annotations": version and {VERSION_ANNOTATION: version}}
+    codes = [each.code for each in find_outdated_schedules([{"metadata": metadata}])]
+    assert codes == ["schedule_outdated"] * is_outdated
 
 
 @pytest.mark.parametrize("start", ["Result: FAILED with reason code mover_failed", "noise " * 300])
