@@ -13,8 +13,10 @@ from ..cluster.agent_status import build_volume_finding
 from ..cluster.history import has_unfinished_rollout
 from ..cluster.managed_broker import Broker, find_managed_broker
 from ..cluster.model import Reason
+from ..cluster.names import COLD_REPLICAS_ANNOTATION
 from ..engine import message_placement
 from ..engine.context import ModuleContext
+from ..k8s.objects import get_annotations
 from ..render.broker.config import list_missing_defaults
 from ..render.probes import has_raft_probes
 from ..server import access_rules, engine_role
@@ -77,7 +79,8 @@ def check_managed_broker(broker: Broker, members: Object, profile: Profile) -> l
             broker.container["image"] != image and not has_unfinished_rollout(members)
         ),
         f"is not configured for {replicas} members": (
-            broker.annotations.get(broker_names.MEMBERS_ANNOTATION) != str(replicas)
+            broker.annotations.get(broker_names.MEMBERS_ANNOTATION)
+            != get_annotations(members).get(COLD_REPLICAS_ANNOTATION, str(replicas))
         ),
     }
     problem = next((text for text, applies in problems.items() if applies), "")

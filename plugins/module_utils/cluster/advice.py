@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import re
+import typing as t
 from dataclasses import replace
 
 from ..base.reasons import get_hint
@@ -21,6 +23,41 @@ EMPTY_VOLUME_HINT = (
 COLD_BACKUP_HINT = (
     "If no backup is running, run ``robustmq.placement_center.backup`` again, which first starts that member."
 )
+POSTPONED_HINT = "Finish the unfinished operation first. This finding may then be gone."
+# Unlike a restore or a cold backup, these operations can continue only while the members accept writes.
+RESUMED_WITH_QUORUM_CODES = ("bootstrap_unfinished", "replacement_unfinished", "scale_unfinished")
+# A hint needs a playbook if it names one, or one of their variables.
+_PLAYBOOK_ADVICE_PATTERN = re.compile(r"playbook|robustmq\.placement_center\.|\bpc_\w|``[a-z_]+``")
+
+
+def put_unfinished_operation_first(health: Health) -> Health:
+    """Return a copy that starts with an unfinished operation, and advises no playbook that it would block.
+
+    A restore blocks every playbook. The other operations allow repairs, so their problems keep their hints.
+    """
+    has_quorum = bool(health.groups) and all(group.writes_possible for group in health.groups)
+    has_split_brain = any(reason.code in ("split_brain", "founded_apart") for reason in health.reasons)
+    operation = next((reason for reason in health.reasons if reason.code == "restore_unfinished"), None)
+    is_restore = operation is not None
+    for reason in () if has_split_brain else health.reasons:
+        if reason.hint == COLD_BACKUP_HINT or (has_quorum and reason.code in RESUMED_WITH_QUORUM_CODES):
+            operation = operation or reason
+    if operation is None:
+        return health
+    others = [reason for reason in health.reasons if reason is not operation]
+    return replace(
+        health,
+        reasons=(operation, *(postpone_playbook_hints(others) if is_restore else others)),
+        concerns=postpone_playbook_hints(health.concerns),
+    )
+
+
+def postpone_playbook_hints(findings: t.Iterable[Reason]) -> tuple[Reason, ...]:
+    """Return the findings, with each hint that needs a playbook replaced by ``POSTPONED_HINT``."""
+    return tuple(
+        replace(each, hint=POSTPONED_HINT) if _PLAYBOOK_ADVICE_PATTERN.search(each.format_hint()) else each
+        for each in findings
+    )
 
 
 def adapt_hints_to_cluster(observation: Observation, health: Health, namespace: str) -> Health:

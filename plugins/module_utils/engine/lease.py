@@ -18,11 +18,15 @@ import typing as t
 
 from ..base.aliases import Object
 from ..base.errors import Conflict, PcError, Refused, Unreachable, raise_first
-from ..base.reasons import get_hint
 from ..cluster import names
 from ..k8s.client import Kube
 from ..records import formats
-from ..records.journal import JOURNAL_KEY, get_backup_id_of_unfinished_restore, has_restore_stopped_members
+from ..records.journal import (
+    JOURNAL_KEY,
+    format_unfinished_restore_hint,
+    get_backup_id_of_unfinished_restore,
+    has_restore_stopped_members,
+)
 from ..records.names import get_restore_journal_config_map_name
 from .client_access import is_blocking_clients
 from .lease_rules import (
@@ -54,7 +58,7 @@ def check_for_unfinished_restore(kube: Kube, namespace: str, name: str, operatio
         if not (policy and is_blocking_clients(policy)):  # the backup would store the blocking policy
             return []
     text = f"Cannot change the cluster: a restore from backup {backup_id} is unfinished."
-    return [Refused("restore_unfinished", text, get_hint("restore_unfinished", backup_id=backup_id))]
+    return [Refused("restore_unfinished", text, format_unfinished_restore_hint(journal))]
 
 
 RENEW_INTERVAL_SECONDS = 5.0

@@ -9,6 +9,7 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 from ..base.aliases import Object
+from ..base.reasons import get_hint
 from ..base.untrusted import REQUIRED, DamagedRecord, Key, between, parse_record, try_parse_record
 from .formats import FORMAT_VERSION, to_json_value
 from .names import (
@@ -194,6 +195,7 @@ class _Progress:
     backup: str
     ended: str
     stopped: bool = True
+    back: bool = False
 
 
 def get_backup_id_of_unfinished_restore(config_map: Object | None) -> str:
@@ -214,6 +216,14 @@ def get_backup_id_of_finished_restore(config_map: Object | None) -> str:
     text = get_journal_text(config_map) if config_map else ""
     progress = try_parse_record(_Progress, text, skips_damage=True)
     return progress.backup if progress and progress.ended == DONE else ""
+
+
+def format_unfinished_restore_hint(config_map: Object | None) -> str:
+    """Return how to end the restore in this journal. A rollback that has started can only be finished."""
+    progress = try_parse_record(_Progress, get_journal_text(config_map), skips_damage=True)
+    if progress and progress.back:
+        return get_hint("rollback_unfinished")
+    return get_hint("restore_unfinished", backup_id=get_backup_id_of_unfinished_restore(config_map))
 
 
 def has_restore_stopped_members(config_map: Object) -> bool:

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds the events that explain why a cluster is unhealthy, and that change what the user should do."""
+"""Finds the events that explain why a cluster is unhealthy or blocked, and that change what the user should do."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ...cluster.model import Health, Observation, Reason
 from ...engine.context import ModuleContext
 from ...engine.manual_scaling import detect_manual_scaling
 from ...k8s.namespaces import is_namespace_terminating
-from ...records.journal import get_backup_id_of_unfinished_restore
+from ...records.journal import format_unfinished_restore_hint, get_backup_id_of_unfinished_restore
 from ...records.names import get_restore_journal_config_map_name
 
 
@@ -26,27 +26,26 @@ def explain_health_problems(
     An account that is not allowed to read the evidence for a cause gets only the other findings.
     """
     health = adapt_hints_to_cluster(observation, health, ctx.namespace)
-    cause = None
-    with contextlib.suppress(PcError):
-        cause = _find_unfinished_restore(ctx)
+    cause = find_unfinished_restore(ctx)  # also with healthy members, which serve while it fills volumes
     with contextlib.suppress(PcError):
         if statefulset is None:
             cause = cause or _find_namespace_deletion(ctx)
-        elif cause is None and (
-            scaling := detect_manual_scaling(ctx, statefulset, observed=(observation, health))
+        elif (
+            cause is None
+            and not health.healthy
+            and (scaling := detect_manual_scaling(ctx, statefulset, observed=(observation, health)))
         ):
             return _put_manual_scaling_first(health, scaling.reason)
-    return replace(health, reasons=(cause, *health.reasons)) if cause else health
+    return replace(health, healthy=False, reasons=(cause, *health.reasons)) if cause else health
 
 
-def _find_unfinished_restore(ctx: ModuleContext) -> Reason | None:
-    journal = ctx.kube.get("ConfigMap", get_restore_journal_config_map_name(ctx.name), ctx.namespace)
-    if backup_id := get_backup_id_of_unfinished_restore(journal):
-        return Reason(
-            "restore_unfinished",
-            f"A restore from backup {backup_id} has not finished.",
-            hint_values={"backup_id": backup_id},
-        )
+def find_unfinished_restore(ctx: ModuleContext) -> Reason | None:
+    """Return the finding for an unfinished restore; None if there is none, or the journal is unreadable."""
+    with contextlib.suppress(PcError):
+        journal = ctx.kube.get("ConfigMap", get_restore_journal_config_map_name(ctx.name), ctx.namespace)
+        if backup_id := get_backup_id_of_unfinished_restore(journal):
+            text = f"A restore from backup {backup_id} has not finished."
+            return Reason("restore_unfinished", text, hint=format_unfinished_restore_hint(journal))
     return None
 
 

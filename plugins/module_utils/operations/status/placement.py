@@ -10,6 +10,7 @@ from ...base.aliases import Object
 from ...base.errors import call_or_return_failure
 from ...base.redact import sanitize_line
 from ...cluster import report
+from ...cluster.advice import postpone_playbook_hints
 from ...cluster.evaluation import evaluate_health
 from ...cluster.model import Reason
 from ...cluster.nodes import observe, outage
@@ -20,6 +21,7 @@ from ...engine.network_test.run import read_member_ports
 from ...engine.observers import build_health_limits, create_observer
 from ...engine.restart_costs import read_restart_costs
 from ...k8s.client import require_statefulset
+from .causes import find_unfinished_restore
 
 
 def report_member_placement(ctx: ModuleContext) -> dict[str, t.Any]:
@@ -30,6 +32,8 @@ def report_member_placement(ctx: ModuleContext) -> dict[str, t.Any]:
     statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
     layout = observe.read_node_layout_without_volumes(ctx.kube, statefulset)
     concerns = (*outage.find_placement_warnings(layout, statefulset), *_check_network_test(ctx, statefulset))
+    if concerns and find_unfinished_restore(ctx):
+        concerns = postpone_playbook_hints(concerns)
     outages, election_ms = _simulate_outages(ctx, statefulset) if ctx.params["what_if"] else ([], 0)
 
     screen = [(text, "note") for text in report.format_reasons_with_hints(concerns)]

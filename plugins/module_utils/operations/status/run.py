@@ -14,6 +14,7 @@ from ...base.redact import sanitize_line
 from ...base.timing import STUCK_TIMEOUT_SPEC
 from ...base.wait import Clock, StuckDetector, WaitResult, describe_wait_by_reasons, wait_until_stable
 from ...cluster import evaluation, held_logs, report, shard_loss
+from ...cluster.advice import put_unfinished_operation_first
 from ...cluster.broker_outage import build_view
 from ...cluster.custom_checks import CustomChecks
 from ...cluster.findings import list_client_stall_warnings, tolerate_missing_volume_stats
@@ -183,8 +184,7 @@ def _explain_and_report(
     params = ctx.params
     observation, health = wait_result.last_observation
     statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace) if observation.sts else None
-    if not health.healthy:
-        health = explain_health_problems(ctx, statefulset, observation, health)
+    health = explain_health_problems(ctx, statefulset, observation, health)
     observer = replace(observer, profile=ctx.choose_server_profile(statefulset))
     shards, single_copies, warnings = (
         (None, None, []) if params["wait_timeout"] else _report_unreplicated_topics(observer, observation)
@@ -260,6 +260,7 @@ def _explain_and_report(
         notes = [*protection.screen_lines, *notes]
     for warning in warnings:
         health = evaluation.add_health_warning(health, warning)
+    health = put_unfinished_operation_first(health)
     return _build_result_or_fail(wait_result, health, details, notes, params, broker_view)
 
 

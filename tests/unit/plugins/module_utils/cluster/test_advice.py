@@ -6,6 +6,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
     advice,
     names,
@@ -15,9 +17,17 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
     evaluate_health,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Health, Reason
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.steps import StepState
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
+    list_backticked_texts,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import PvcBinding
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.journal import (
+    JOURNAL_KEY,
+    format_unfinished_restore_hint,
+)
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import commands
 
 from tests.support.messages import mentions
 
@@ -46,6 +56,57 @@ def test_hints_on_a_fenced_cluster_advise_the_fence_playbook_instead_of_more_cap
     assert mentions(reasons["pod_missing", 3].hint, "fence", "pc_ordinal=2")
     assert "pc_fence" not in reasons["pod_missing", 3].hint
     assert "capacity" not in " ".join(report.format_reasons_with_hints(tuple(reasons.values())))
+
+
+OUTAGE = Reason("clients_stalled", "The broker is down.", hint="Run the ``broker`` playbook.")
+
+
+def order_findings(*reasons: Reason, has_quorum: bool = True) -> Health:
+    health = evaluate_health(build_step_state().observation, LIMITS)
+    groups = health.groups if has_quorum else ()
+    return advice.put_unfinished_operation_first(
+        replace(health, reasons=reasons, groups=groups, concerns=(Reason("broker_outdated", "Old."),))
+    )
+
+
+def test_unfinished_restore_comes_first_and_no_other_hint_advises_a_playbook() -> None:
+    restore = Reason("restore_unfinished", "Not finished.")
+    others = [Reason(code, "A finding.") for code in RULES if code != restore.code]
+    health = order_findings(OUTAGE, *others, restore, has_quorum=False)
+    assert health.reasons[0] is restore and len(health.reasons) == len(others) + 2
+    hints = {each.format_hint() for each in (*health.reasons[1:], *health.concerns)}
+    assert len(hints) > 1, "advice that needs no playbook stays"
+    for hint in hints:
+        literals = list_backticked_texts(hint)
+        offered = commands.build_commands_from_hint(hint, literals, commands.ClusterArguments({}), "status")
+        assert all(command.startswith("kubectl") for command in offered), hint
+
+
+@pytest.mark.parametrize(
+    ("operation", "has_quorum", "is_first"),
+    [
+        (Reason("voter_unexpected", "Stopped.", hint=advice.COLD_BACKUP_HINT), True, True),
+        (Reason("scale_unfinished", "Not finished."), True, True),
+        (Reason("replacement_unfinished", "Not finished."), False, False),
+        (Reason("voter_unexpected", "Scaled by hand."), True, False),
+    ],
+)
+def test_other_unfinished_operation_postpones_warnings_but_not_repairs(
+    operation, has_quorum, is_first
+) -> None:
+    health = order_findings(OUTAGE, operation, has_quorum=has_quorum)
+    assert health.reasons == ((operation, OUTAGE) if is_first else (OUTAGE, operation))
+    assert (health.concerns[0].hint == advice.POSTPONED_HINT) == is_first
+
+
+@pytest.mark.parametrize(
+    ("back", "setting"), [("false", "pc_backup_id=b1"), ("true", "pc_restore_rollback=true")]
+)
+def test_hint_for_an_unfinished_restore_does_not_continue_a_restore_that_is_being_undone(
+    back, setting
+) -> None:
+    journal = {"data": {JOURNAL_KEY: f'{{"backup": "b1", "ended": "", "back": {back}}}'}}
+    assert list_backticked_texts(format_unfinished_restore_hint(journal))[1] == setting
 
 
 def test_members_that_run_during_hibernation_are_reported_as_started_by_another_tool() -> None:
