@@ -30,7 +30,8 @@ FLAG_BY_OPTION = {
     "client_key": "--client-key",
     "impersonate_user": "--as",
 }
-LITERAL = re.compile(r"``([^`]+)``")
+# Markup starts a word. Other backticks are data, such as part of a repository's path.
+LITERAL = re.compile(r"(?<![^\s(])``([^`]+)``")
 
 
 def list_backticked_texts(text: str) -> list[str]:
@@ -39,14 +40,14 @@ def list_backticked_texts(text: str) -> list[str]:
 
 
 def strip_backticks(value: T) -> T:
-    """Return the value with the double backticks removed from all its strings."""
+    """Return the value with the backticks of the markup removed from all its strings."""
     stripped: t.Any = value
     if isinstance(value, dict):
         stripped = {key: strip_backticks(inner) for key, inner in value.items()}
     elif isinstance(value, (list, tuple)):
         stripped = [strip_backticks(inner) for inner in value]
     elif isinstance(value, str):
-        stripped = value.replace("``", "")
+        stripped = LITERAL.sub(r"\1", value)
     return t.cast(T, stripped)
 
 

@@ -28,6 +28,11 @@ def build_target(stored=(), **typed):
     )
 
 
+def test_backticks_inside_a_path_are_not_taken_for_markup():
+    text = "Stored in s3:host/a``b``c. Run ``status`` (``pc_x=1``)."
+    assert kubectl_commands.strip_backticks(text) == "Stored in s3:host/a``b``c. Run status (pc_x=1)."
+
+
 def derive_commands(hint, target=TARGET, current="upgrade"):
     built = commands.build_commands_from_hint(
         kubectl_commands.strip_backticks(hint),
