@@ -10,7 +10,7 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 from ...base.aliases import Object
-from ...base.errors import Conflict, InvalidObject, raise_first
+from ...base.errors import Conflict, Forbidden, InvalidObject, Refused, raise_first
 from ...broker.runtime import lifecycle
 from ...cluster import names
 from ...cluster.managed_broker import find_managed_broker
@@ -18,6 +18,7 @@ from ...cluster.nodes import spread
 from ...cluster.nodes.observe import try_list_nodes
 from ...cluster.scheduling import has_node_in_service
 from ...engine import client_access
+from ...engine.stepwise import build_member_pod_at_expected_revision
 from ...engine.volumes import pvc_writes
 from ...k8s.api_server_peers import ApiServerSource
 from ...k8s.client import Kube
@@ -82,7 +83,8 @@ class RestoreExecutor:
             model.BlockClients: self._block_clients,
             model.MarkMembersStopping: self._mark_members_stopping_in_journal,
             model.ScaleStatefulSet: self._scale_statefulset,
-            model.DeletePod: self._delete_pod,
+            model.DeletePods: self._delete_pods,
+            model.CreateMemberPods: self._create_member_pods,
             model.DeletePvc: self._delete_pvc,
             model.ReserveVolumeForPvc: self._reserve_volume_for_pvc,
             model.CreateMemberPvc: self._create_member_pvc,
@@ -312,13 +314,21 @@ class RestoreExecutor:
         if broker := find_managed_broker(self.kube, journal.namespace, journal.name):
             lifecycle.stop(self.kube, broker, self.volume_restorer.job_runner.waiter, replaces_data=True)
 
-    def _delete_pod(self, _state: RestoreState, action: model.DeletePod) -> None:
-        metadata = {
-            "name": action.pod.name,
-            "namespace": self.planned_journal.namespace,
-            "uid": action.pod.uid,
-        }
-        self.kube.delete({"kind": "Pod", "metadata": metadata})
+    def _delete_pods(self, _state: RestoreState, action: model.DeletePods) -> None:
+        for pod in action.pods:
+            metadata = {"name": pod.name, "namespace": self.planned_journal.namespace, "uid": pod.uid}
+            self.kube.delete({"kind": "Pod", "metadata": metadata})
+
+    def _create_member_pods(self, _state: RestoreState, action: model.CreateMemberPods) -> None:
+        """Create the pods. One that is rejected, or that needs a new PVC, is left to the controller."""
+        statefulset, raw = t.cast(Object, self.observer.raw_objects.statefulset), self.observer.raw_objects
+        profile = self.observer.cluster_observer.profile
+        for ordinal in action.ordinals:
+            with contextlib.suppress(Conflict, Forbidden, InvalidObject, Refused):
+                pod = build_member_pod_at_expected_revision(self.kube, statefulset, profile, ordinal)
+                claims = filter(None, (each.get("persistentVolumeClaim") for each in pod["spec"]["volumes"]))
+                if all(claim["claimName"] in raw.pvcs for claim in claims):
+                    self.kube.create(pod)
 
     def _delete_statefulset(self, _state: RestoreState, _action: model.DeleteStatefulSet) -> None:
         statefulset = t.cast(Object, self.observer.raw_objects.statefulset)

@@ -43,6 +43,7 @@ from .model import (
     POLICY_RESTRICTED,
     Action,
     BlockClients,
+    CreateMemberPods,
     DeleteRestoredVolume,
     DeleteStatefulSet,
     DeleteTemporaryObject,
@@ -287,6 +288,8 @@ def _decide_how_to_start_and_verify_members(
         return Hold.from_reasons(Reason("scaled_back", message))
     if state.network_policy_state == POLICY_OPEN:
         return BlockClients()
+    if missing_ordinals := _list_members_to_start(state, state.sts):
+        return CreateMemberPods(missing_ordinals)
     if state.sts.replicas != journal.replicas:
         return _decide_how_to_start_first_members(state, state.sts, options) or ScaleStatefulSet(
             journal.replicas
@@ -305,6 +308,16 @@ def _decide_how_to_start_and_verify_members(
             state.history.stall, options.step_timeout, verified_seconds, options.stable_seconds, "verified"
         )
     return None
+
+
+def _list_members_to_start(state: RestoreState, sts: StatefulSetView) -> tuple[int, ...]:
+    """Return the ordinals whose pods the StatefulSet has yet to create. A run tries each ordinal once."""
+    ordinals = range(sts.first_ordinal, sts.first_ordinal + sts.replicas) if sts.generation_observed else ()
+    return tuple(
+        ordinal
+        for ordinal in ordinals
+        if f"{sts.name}-{ordinal}" not in state.pod_names and ordinal not in state.history.started_ordinals
+    )
 
 
 def _decide_how_to_start_first_members(

@@ -43,6 +43,7 @@ class RestoreProgressTracker:
     verified_seconds: float = 0.0  # how long the restored members have passed every check without a break
     scaled_to_zero: bool = False  # this run has scaled the StatefulSet to zero
     retried_pvc_uids: frozenset[str] = frozenset()  # this run has asked Kubernetes to bind them again
+    started_ordinals: frozenset[int] = frozenset()  # this run has tried to create their pods
 
 
 @dataclass(frozen=True)
@@ -71,7 +72,7 @@ class RestoreState:
     # The checks that the restored members fail. Empty if they pass all; None if they were not checked.
     verification_failures: tuple[Reason, ...] | None = None
     history: RestoreProgressTracker = RestoreProgressTracker()
-    unready_pods: tuple[Pod, ...] = ()  # the StatefulSet's pods that are neither Ready nor terminating
+    live_pods: tuple[Pod, ...] = ()  # the StatefulSet's pods that are not terminating
     helper_pods: tuple[Pod, ...] = ()  # of other, unfinished operations
     first_members_caught_up: bool = False  # the members that start first have the longest restored logs
     old_members_accept_writes: bool = False  # a raft group accepts writes and has every member as a voter
@@ -167,13 +168,13 @@ def decide_how_to_stop_members(state: RestoreState, options: RestoreRunOptions) 
         )
         return Hold.from_reasons(Reason("scaled_back", message))
 
-    if len(state.unready_pods) > 1 and state.sts is not None and state.sts.generation_observed:
-        return DeletePod(state.unready_pods[-1])
+    if state.live_pods and state.sts is not None and state.sts.generation_observed:
+        return DeletePods(state.live_pods)
     if state.pod_names:
         message = f"These member pods have not terminated yet: {', '.join(state.pod_names)}."
         return wait_with_timeout(state, options, Reason("pod_terminating", message))
     if state.helper_pods:
-        return DeletePod(state.helper_pods[0])
+        return DeletePods(state.helper_pods)
     if state.pods_by_pvc:
         pvc_name, pod_names = min(state.pods_by_pvc.items())
         message = f"PVC {pvc_name} is still mounted by pod {', '.join(pod_names)}."
@@ -251,6 +252,9 @@ def update_progress_tracker(
     retried_pvc_uids = previous.retried_pvc_uids
     if did_write and isinstance(action, RetryPvcBinding):
         retried_pvc_uids |= {action.uid}
+    started_ordinals = previous.started_ordinals
+    if isinstance(action, CreateMemberPods):
+        started_ordinals |= set(action.ordinals)
 
     stall = model.update_stall_tracker(
         previous.stall,
@@ -258,7 +262,9 @@ def update_progress_tracker(
         min(elapsed_seconds, MAX_STALL_SECONDS_PER_POLL),
         did_write,
     )
-    return RestoreProgressTracker(state.at, stall, verified_seconds, scaled_to_zero, retried_pvc_uids)
+    return RestoreProgressTracker(
+        state.at, stall, verified_seconds, scaled_to_zero, retried_pvc_uids, started_ordinals
+    )
 
 
 def _list_progress_indicators(state: RestoreState) -> t.Iterator[model.ProgressFact]:
@@ -368,13 +374,19 @@ class ScaleStatefulSet(t.NamedTuple):
     first_ordinal: int | None = None  # the lowest ordinal; None means the cluster's usual one
 
 
-class DeletePod(t.NamedTuple):
-    """Delete a member's pod directly, because a scale-down can get stuck.
+class DeletePods(t.NamedTuple):
+    """Delete pods directly.
 
-    The StatefulSet controller does not delete an unready pod while a pod with a lower ordinal is unready too.
+    The StatefulSet controller deletes one pod at a time, and none while two pods are unready.
     """
 
-    pod: Pod
+    pods: tuple[Pod, ...]
+
+
+class CreateMemberPods(t.NamedTuple):
+    """Create the members' pods directly, because the controller waits for each one to become Ready."""
+
+    ordinals: tuple[int, ...]
 
 
 class DeletePvc(t.NamedTuple):
@@ -480,7 +492,8 @@ WriteAction: t.TypeAlias = (
     | BlockClients
     | MarkMembersStopping
     | ScaleStatefulSet
-    | DeletePod
+    | DeletePods
+    | CreateMemberPods
     | DeletePvc
     | ReserveVolumeForPvc
     | CreateMemberPvc

@@ -123,7 +123,7 @@ class RestoreObserver:
             if raw.statefulset
             else None,
             pod_names=tuple(pod.name for pod in pods),
-            unready_pods=tuple(pod for pod in pods if not pod.ready and not pod.terminating),
+            live_pods=tuple(pod for pod in pods if not pod.terminating),
             helper_pods=tuple(_list_helper_pods(objects_by_kind["Pod"], raw.statefulset)),
             network_policy_state=self._get_network_policy_state(journal),
             history=history or RestoreProgressTracker(),

@@ -17,6 +17,7 @@ import typing as t
 from dataclasses import dataclass, replace
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
+    Pod,
     Pvc,
     Reason,
     StatefulSetView,
@@ -144,6 +145,10 @@ class World:
             pvcs,
             volumes,
             tuple(f"pc-{ordinal}" for ordinal in sorted(self.pods)),
+            live_pods=tuple(
+                Pod(f"pc-{ordinal}", "u", "Running", True, False, 0, "image", "r", "node", "", True)
+                for ordinal in sorted(self.pods)
+            ),
             network_policy_state=self.policy,
             history=history,
             temporary_objects=tuple(self.temporary_objects),
@@ -321,6 +326,14 @@ class World:
 
     def do_scalestatefulset(self, action: model.ScaleStatefulSet) -> None:
         self.replicas, self.first_ordinal = action.replicas, action.first_ordinal or 0
+
+    def do_deletepods(self, action: model.DeletePods) -> None:
+        assert not self.replicas, "the StatefulSet would create the pods again"
+        self.pods -= {int(pod.name[-1]) for pod in action.pods}
+
+    def do_creatememberpods(self, action: model.CreateMemberPods) -> None:
+        for ordinal in action.ordinals:
+            self.start_pod(ordinal)
 
     def do_deletepvc(self, action: model.DeletePvc) -> None:
         pvc = self.pvcs[action.pvc]

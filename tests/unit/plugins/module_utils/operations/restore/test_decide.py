@@ -165,6 +165,24 @@ def test_restore_keeps_the_original_members_running_until_every_volume_is_restor
     )
 
 
+def test_restore_stops_and_starts_the_members_together_and_tries_to_create_each_pod_only_once() -> None:
+    actions: list[model.Action] = []
+
+    class WorldThatRejectsPods(World):
+        def act(self, action: model.Action, max_copy_steps: int = 99) -> bool:
+            actions.append(action)
+            return isinstance(action, model.CreateMemberPods) or super().act(action, max_copy_steps)
+
+        def start_pod(self, ordinal: int) -> None:
+            if self.now % 4 == 0:
+                super().start_pod(ordinal)
+
+    assert run_restore(WorldThatRejectsPods(), OPTIONS, []) == model.RestoreEnded("done")
+    (deletion,) = (each for each in actions if isinstance(each, model.DeletePods))
+    (creation,) = (each for each in actions if isinstance(each, model.CreateMemberPods))
+    assert len(deletion.pods) > 1 and creation.ordinals[-2:] == (1, 2)
+
+
 def test_restore_stops_when_another_client_scales_the_statefulset_up() -> None:
     world, tracker = World(), RestoreProgressTracker()
     while not (world.journal and world.journal.stopped and world.replicas == 0):
