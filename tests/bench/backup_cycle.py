@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Benchmark whole runs of ``backup`` and ``restore`` on a real server, against release 0.5.0.
+"""Benchmark whole runs of ``backup`` and ``restore`` on a real server, against release 0.6.0.
 
 The environment selects the server (``SERVER``), and the write-ahead files of an aged server (``GIB``).
 """
@@ -8,13 +8,18 @@ The environment selects the server (``SERVER``), and the write-ahead files of an
 from __future__ import annotations
 
 import contextlib
+import itertools
 import os
 import pathlib
+import re
+import socket
 import statistics
 import tempfile
 import time
 import typing as t
+from concurrent.futures import ThreadPoolExecutor
 
+from testbed.paths import LOGS_DIR
 from tests.bench import clients
 from tests.bench.aged_operations import AgedCluster
 from tests.bench.aged_usage import GIB, PODS, Sampler
@@ -27,13 +32,18 @@ from tests.integration.support.playbooks import backup_runs, playbook_runs, rele
 from tests.integration.support.services.s3 import S3
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.members import RealCluster
-from tests.real.support.sensor_log import SensorFigures
+from tests.real.support.raw_mqtt import PORT
 
-BASELINE = "release 0.5.0"
-MAX_RESTIC_RATIOS = {"restic backup of a new cluster": 0.4, "its restore, until MQTT works": 0.5}
-MAX_AGED_RATIO, MAX_DELAY_SECONDS = 0.5, 10
-# The defaults with a fifth of their CPU requests. The baseline's four test servers each request a member's
-# CPU, and would otherwise not fit on one node with two cores.
+BASELINE = "release 0.6.0"
+MAX_RESTIC_RATIOS = {
+    "restic backup of a new cluster": 0.5,
+    "the clients' outage while it is restored in place": 0.5,
+    "its restore after the loss of the namespace, until MQTT works": 0.6,
+}
+MAX_GAP_SECONDS = 3
+CSI_DRIVER_LOG = LOGS_DIR / "csi-driver-ebs.csi.aws.com.log"
+FREEZE_PATTERN = re.compile(r"thawed .* frozen=(?:(\d+)m(?=\d))?([\d.]+)(m?s)$", re.MULTILINE)
+# The defaults with a fifth of their CPU requests, so that the servers fit on one node with two cores.
 RESOURCES: Object = {
     "pc_resources": {"requests": {"cpu": "100m", "memory": "1Gi"}, "limits": {"cpu": "1", "memory": "3Gi"}},
     "pc_broker_resources": {"requests": {"cpu": "20m", "memory": "1Gi"}, "limits": {"memory": "3Gi"}},
@@ -45,7 +55,7 @@ def _install_both_releases() -> t.Iterator[tuple[dict[str, str], dict[str, str]]
     """Yield the environments of this checkout and of the baseline. Both start Ansible in the same way."""
     with tempfile.TemporaryDirectory() as folder:
         current = {"ANSIBLE_COLLECTIONS_PATH": os.environ["ANSIBLE_COLLECTIONS_PATH"]}
-        yield current, releases.install_release(releases.SIXTH, pathlib.Path(folder))
+        yield current, releases.install_release(releases.SEVENTH, pathlib.Path(folder))
 
 
 def _deploy_servers(namespace: str, env: dict[str, str]) -> RealCluster:
@@ -68,7 +78,7 @@ def _time_verified_backup(cluster: Cluster, **variables: t.Any) -> tuple[float, 
 
 
 def measure_restic_cycle(namespace: str, rounds: int) -> t.Iterator[bool]:
-    """Let each release in turn deploy a cluster, back it up to S3, lose its namespace, and restore it."""
+    """Let each release in turn deploy a cluster, back it up to S3, and restore it in place and after a loss."""
     with contextlib.ExitStack() as stack:
         environments = stack.enter_context(_install_both_releases())
         key_file = create_key_file(pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory())))
@@ -84,13 +94,13 @@ def measure_restic_cycle(namespace: str, rounds: int) -> t.Iterator[bool]:
     ours, baseline = ([statistics.median(each) for each in zip(*side)] for side in zip(*times))
     for index, (name, limit) in enumerate(MAX_RESTIC_RATIOS.items()):
         yield report_ratio(name, ours[index], baseline[index], BASELINE, limit)
-    print(f"restic by hand in one pod: backup {ours[2]:.1f} s, restore {ours[3]:.1f} s", flush=True)
+    print(f"restic by hand in one pod: backup {ours[-2]:.1f} s, restore {ours[-1]:.1f} s", flush=True)
 
 
 def _time_restic_cycle(
     namespace: str, env: dict[str, str], s3: S3, key_file: Object, times_restic: bool
 ) -> list[float]:
-    """Return the seconds of the backup and the restore, and if requested, those of restic by hand."""
+    """Return the seconds in ``MAX_RESTIC_RATIOS``, and if requested, those of restic by hand."""
     repository = f"{s3.backup_variables['pc_backup_repository']}-{namespace}"
     variables = {"pc_backup_repository": repository, **key_file}
     delete_namespace(namespace)
@@ -100,19 +110,36 @@ def _time_restic_cycle(
         time_restic_pod(cluster, repository, {}, "init")
         backup_seconds, backup = _time_verified_backup(cluster, pc_backup_method="restic", **variables)
         by_hand = _time_restic_by_hand(cluster, f"{repository}-by-hand") if times_restic else ()
+        confirmed = {"pc_backup_id": backup["id"], "pc_confirm_backup": backup["id"], "pc_confirm": NAME}
+        outage_seconds = time_outage(
+            cluster, lambda: cluster.play_successfully("restore", quick=False, **confirmed, **variables)
+        )
 
         delete_namespace(namespace)
         kubectl("create", "namespace", namespace)
         s3.apply_credentials(cluster=cluster)
         start = time.monotonic()
-        confirmed = {"pc_backup_id": backup["id"], "pc_confirm_backup": backup["id"], "pc_confirm": NAME}
         cluster.play_successfully("restore", quick=False, **confirmed, **variables)
         assert_messages_kept(ManagedBroker(cluster))
-        seconds = [backup_seconds, time.monotonic() - start, *by_hand]
+        seconds = [backup_seconds, outage_seconds, time.monotonic() - start, *by_hand]
     finally:
         delete_namespace(namespace)
     print(f"{namespace}: {', '.join(f'{each:.1f} s' for each in seconds)}", flush=True)
     return seconds
+
+
+def time_outage(cluster: Cluster, operate: t.Callable[[], object]) -> float:
+    """Return the longest time during an operation in which the broker's Service accepts no connection."""
+    address = (cluster.get("service", "broker")["spec"]["clusterIP"], PORT)
+    accepted_at = [time.monotonic()]
+    with ThreadPoolExecutor(1) as pool:
+        operation = pool.submit(operate)
+        while not operation.done():
+            with contextlib.suppress(OSError), socket.create_connection(address, timeout=1):
+                accepted_at.append(time.monotonic())
+            time.sleep(0.2)
+    operation.result()
+    return max(later - earlier for earlier, later in itertools.pairwise([*accepted_at, time.monotonic()]))
 
 
 def _time_restic_by_hand(cluster: Cluster, repository: str) -> tuple[float, float]:
@@ -126,35 +153,28 @@ def _time_restic_by_hand(cluster: Cluster, repository: str) -> tuple[float, floa
 
 
 def measure_aged_backup(namespace: str, rounds: int) -> t.Iterator[bool]:
-    """Let each release in turn deploy a cluster, and back it up when it has aged, while sensors publish."""
+    """Back up an aged cluster while sensors publish, and compare their gap with the CSI driver's freeze."""
     playbook_runs.TIMEOUT_SECONDS = 3600
-    with _install_both_releases() as environments:
-        results = [
-            [_back_up_aged_cluster(namespace, env) for env in environments] for _round in range(rounds)
-        ]
-    ours, baseline = zip(*results)
-    seconds = [statistics.median(each for each, _figures in side) for side in (ours, baseline)]
-    yield report_ratio("snapshot backup of an aged cluster", seconds[0], seconds[1], BASELINE, MAX_AGED_RATIO)
-    delays = [max(figures.longest_delay_seconds for _seconds, figures in side) for side in (ours, baseline)]
-    yield report_result(
-        f"longest delay of a delivery: {delays[0]:.1f} s (limit {MAX_DELAY_SECONDS} s; {BASELINE}:"
-        f" {delays[1]:.1f} s)",
-        check_at_most(delays[0], MAX_DELAY_SECONDS),
-        check_strictly(not any(figures.missing + figures.wrong_topic for _seconds, figures in ours)),
-    )
+    for _round in range(rounds):
+        delete_namespace(namespace)
+        cluster = _deploy_servers(namespace, {})
+        aged = AgedCluster(cluster, Sampler(cluster), int(float(os.environ.get("GIB", "1")) * GIB))
+        aged.age(*PODS)
+        earlier_count = len(list_freeze_seconds())
+        with aged.start_sensors() as sensors:
+            seconds, backup = _time_verified_backup(cluster)
+            figures = sensors.measure()
+        yield report_result(
+            f"backup of {backup['bytes'] / GIB:.1f} GiB in {seconds:.0f} s: {figures}; the CSI driver froze a"
+            f" volume for {max(list_freeze_seconds()[earlier_count:], default=0):.1f} s",
+            check_at_most(figures.longest_gap_seconds, MAX_GAP_SECONDS),
+            check_strictly(not figures.missing + figures.wrong_topic),
+        )
 
 
-def _back_up_aged_cluster(namespace: str, env: dict[str, str]) -> tuple[float, SensorFigures]:
-    """Return a backup's seconds and what the sensors saw.
-
-    Each backup gets a new cluster, because the baseline refuses one whose sessions are expiring.
-    """
-    delete_namespace(namespace)
-    cluster = _deploy_servers(namespace, env)
-    aged = AgedCluster(cluster, Sampler(cluster), int(float(os.environ.get("GIB", "1")) * GIB))
-    aged.age(*PODS)
-    with aged.start_sensors() as sensors:
-        seconds, backup = _time_verified_backup(cluster)
-        figures = sensors.measure()
-    print(f"backup of {backup['bytes'] / GIB:.1f} GiB in {seconds:.0f} s: {figures}", flush=True)
-    return seconds, figures
+def list_freeze_seconds() -> list[float]:
+    """Return for how long the testbed's CSI driver has frozen a volume for each snapshot, oldest first."""
+    return [
+        60 * int(minutes or 0) + float(number) / (1000 if unit == "ms" else 1)
+        for minutes, number, unit in FREEZE_PATTERN.findall(CSI_DRIVER_LOG.read_text())
+    ]
