@@ -56,6 +56,7 @@ IO_FILES = {
     "backups.restic",
     "backups.restic_keys",
     "backups.restic_manifests",
+    "backups.restic_repair",
     "backups.restic_retention",
     "backups.saved_class",
     "backups.snapshot",

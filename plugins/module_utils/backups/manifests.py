@@ -69,6 +69,7 @@ class CopySource(t.NamedTuple):
     node: str = ""  # for a live copy, the node of the server that uses the PVC; otherwise empty
     volume_snapshot: ReadySnapshot | None = None  # the snapshot that ``pvc`` was created from
     affinity: Object | None = None  # of the pod that reads the PVC
+    reads_all: bool = False  # no earlier copy may stand in for unchanged files
 
 
 def parse_stored_backup(

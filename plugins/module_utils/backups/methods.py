@@ -53,6 +53,12 @@ class BackupMethod(t.Protocol):
         :raises Refused: the storage is not usable.
         """
 
+    def repair_storage(self, runner: JobRunner, ref: BackupRef) -> None:
+        """Make new copies independent of stored data that is damaged or missing.
+
+        :raises PcError: the repair has failed.
+        """
+
     # Storing
 
     def store_copy(

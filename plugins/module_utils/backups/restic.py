@@ -19,7 +19,7 @@ from ..records.manifest import Manifest
 from ..records.names import BackupRef
 from ..records.signed_manifest import SignedManifest
 from ..records.volumes import HashedFile, Location
-from . import manifests, restic_manifests, restic_retention
+from . import manifests, restic_manifests, restic_repair, restic_retention
 from .manifests import CopySource, StoredBackup
 from .restic_manifests import generate_read_only_job_prefix
 from .restic_tags import DATA_TAG, ID_TAG_PREFIX, MANIFEST_TAG, build_series_tag, build_tags
@@ -27,9 +27,8 @@ from .restic_tags import DATA_TAG, ID_TAG_PREFIX, MANIFEST_TAG, build_series_tag
 STORES_SEPARATE_COPY, NEEDS_SECRET = True, True
 LOCATION_FIELDS: tuple[str, ...] = ("repository", "snapshot")
 # Timeout for the repository check before copying. restic itself would retry for 15 minutes.
-REPOSITORY_TIMEOUT_SECONDS = 60.0
-LOCKED_EXIT_CODE = 11
-LIVE_LOCK_WAIT = ("--retry-lock", "45s")  # less than that timeout
+REPOSITORY_TIMEOUT_SECONDS = 40.0
+LIVE_LOCK_SECONDS = 45  # how long to wait for another program's lock
 
 
 def validate_params(params: Options) -> None:
@@ -65,7 +64,7 @@ def prepare_storage(runner: JobRunner, ref: BackupRef) -> bool:
     # A killed prune never releases its lock. ``restic unlock`` removes locks not renewed for 30 minutes.
     if code == "repository_locked":
         runner.run_or_raise(jobs.build_restic_task(ref.object_name("unlock"), "unlock"))
-        code, message = _probe_repository(runner, ref.object_name("repo2"), *LIVE_LOCK_WAIT)
+        code, message = _probe_repository(runner, ref.object_name("repo2"), LIVE_LOCK_SECONDS)
     if code == "repository_missing":
         runner.run_or_raise(jobs.build_restic_task(ref.object_name("init"), "init"))
         runner.log("initialized a new restic repository, because none existed at the configured location")
@@ -74,18 +73,14 @@ def prepare_storage(runner: JobRunner, ref: BackupRef) -> bool:
     return code == "repository_missing"
 
 
-def _probe_repository(runner: JobRunner, job_name: str, *options: str) -> mover_output.MoverFailure:
+def _probe_repository(runner: JobRunner, job_name: str, lock_seconds: int = 0) -> mover_output.MoverFailure:
     """Try to open the restic repository, and return a reason code and a message for the error.
 
     Both values are empty if the repository opens.
     """
-    # Kubernetes would retry a locked repository for ten minutes, although only ``unlock`` ends a stale lock.
-    task = jobs.build_restic_task(job_name, "cat", "config", *options)
+    task = jobs.limit_wait_for_lock(jobs.build_restic_task(job_name, "cat", "config"), lock_seconds)
     try:
-        result = runner.run(
-            task._replace(fatal_exit_codes=(*task.fatal_exit_codes, LOCKED_EXIT_CODE)),
-            timeout_seconds=REPOSITORY_TIMEOUT_SECONDS,
-        )
+        result = runner.run(task, timeout_seconds=REPOSITORY_TIMEOUT_SECONDS + lock_seconds)
     except Refused as exc:
         return mover_output.MoverFailure(exc.reason, str(exc))
     if result.exit_code == 0:
@@ -100,8 +95,9 @@ def store_copy(
 
     :raises Refused: restic failed, or did not store every file.
     """
+    tags = build_tags(ref, DATA_TAG)
     task = jobs.build_backup_task(
-        ref.object_name("store"), source.pvc, source.member_pvc, build_tags(ref, DATA_TAG), source.node
+        ref.object_name("store"), source.pvc, source.member_pvc, tags, source.node, source.reads_all
     )
     files, result = verification.list_files_and_run(
         runner, task._replace(affinity=source.affinity), format_progress
@@ -204,6 +200,7 @@ def restore_into_pvc(
 
 
 delete_backups = restic_retention.delete_backups
+repair_storage = restic_repair.repair_storage
 
 
 def format_progress(job_log: str) -> str:

@@ -46,6 +46,10 @@ def prepare_storage(runner: JobRunner, ref: BackupRef) -> bool:
     return False
 
 
+def repair_storage(runner: JobRunner, ref: BackupRef) -> None:
+    """Do nothing, because a new VolumeSnapshot does not depend on another backup."""
+
+
 def store_copy(
     runner: JobRunner, ref: BackupRef, source: CopySource
 ) -> tuple[Location, tuple[HashedFile, ...]]:

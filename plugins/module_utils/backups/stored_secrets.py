@@ -15,7 +15,6 @@ import base64
 import hashlib
 import secrets
 import typing as t
-from dataclasses import replace
 
 from ..base.aliases import Object
 from ..base.errors import PcError, Refused, Unreachable, end_sentence
@@ -29,7 +28,6 @@ from ..records.manifest import Manifest, StoredSecrets
 from ..records.names import BackupRef
 from ..render import admin_credentials
 from ..server.profiles import Profile
-from . import manifests
 from .restic_manifests import generate_read_only_job_prefix
 from .restic_tags import DATA_TAG, build_tags
 
@@ -56,19 +54,21 @@ class SecretsUnavailable(Exception):
     """The backup's Secrets cannot be read. The message is a clause that says why."""
 
 
-def add_secrets_to_backup(
-    runner: JobRunner, ref: BackupRef, manifest: Manifest, statefulset: Object, profile: Profile
-) -> tuple[Manifest, list[Reason]]:
-    """Store the Secrets that the members and the broker use.
+def store_secrets(
+    runner: JobRunner, ref: BackupRef, tls_secret: str, statefulset: Object, profile: Profile
+) -> tuple[StoredSecrets | None, list[Reason]]:
+    """Store the Secrets that the members and the broker use, and read them back.
 
-    Return the manifest that records this, and the warnings. A missing Secret does not block the backup.
+    Return the manifest's entry, if any, and the warnings. A missing Secret does not block the backup.
+
+    :param tls_secret: the name of the broker's TLS Secret; empty if there is none.
+    :raises Refused: the repository is damaged.
     """
-    broker = manifests.read_broker_settings(manifest)
     wanted = {
         ADMIN: admin_credentials.get_referenced_secret_name(profile, statefulset["spec"]["template"]),
-        TLS: broker.tls_secret if broker else "",
+        TLS: tls_secret,
     }
-    names, problems = {}, []
+    names, problems, stored = {}, [], None
     try:
         for kind, name in wanted.items():
             if name and runner.kube.exists("Secret", name, ref.namespace):
@@ -76,15 +76,13 @@ def add_secrets_to_backup(
             elif name:
                 problems.append(f"Secret {name} does not exist.")
         if names:
-            manifest = replace(
-                manifest, secrets=StoredSecrets(_store(runner, ref, names), tuple(sorted(names)))
-            )
+            stored = StoredSecrets(_store(runner, ref, names), tuple(sorted(names)))
             runner.log(f"stored these Secrets in the repository: {', '.join(names.values())}")
     except PcError as error:
-        if get_rule(error.reason).control_lost:
+        if get_rule(error.reason).control_lost or error.reason == "data_damaged":
             raise
         problems.append(end_sentence(str(error)))
-    return manifest, [
+    return stored, [
         Reason("secrets_omitted", f"The backup lacks a Secret: {problem}") for problem in problems
     ]
 
@@ -105,7 +103,10 @@ def _store(runner: JobRunner, ref: BackupRef, names: t.Mapping[str, str]) -> str
     summary = next(iter(mover_output.list_messages_of_type(log, "summary")), {})
     if summary.get("total_files_processed") != len(mounts):
         raise Refused("secrets_omitted", f"A key is missing in Secret {' or '.join(names.values())}.")
-    return mover_output.validate_snapshot_id(summary.get("snapshot_id"))
+    snapshot_id = mover_output.validate_snapshot_id(summary.get("snapshot_id"))
+    # Unchanged Secrets are not uploaded again, so they depend on the pack file of an earlier backup.
+    runner.run_or_raise(_build_reading_task(ref.object_name("reread"), snapshot_id))
+    return snapshot_id
 
 
 def list_stored_kinds(manifest: Manifest) -> list[str]:
@@ -139,26 +140,29 @@ def read_secrets(
     return found
 
 
+def _build_reading_task(job_name: str, snapshot_id: str) -> jobs.DataMoverTask:
+    included = (f"--include=/{key}" for keys in KEYS_BY_KIND.values() for key in keys)
+    args = ("restore", "--no-lock", f"{snapshot_id}:{FOLDER}", "--target", FOLDER, *included)
+    return jobs.build_restic_task(job_name, *args)._replace(
+        extra_mounts=({"name": "secrets", "mountPath": FOLDER},),
+        extra_volumes=(
+            {"name": "secrets", "emptyDir": {"medium": "Memory", "sizeLimit": MEMORY_FOLDER_SIZE}},
+        ),
+        deadline_seconds=POD_DEADLINE_SECONDS,
+    )
+
+
 def _build_serving_task(job_name: str, snapshot_id: str, password: str) -> jobs.DataMoverTask:
-    mounts = ({"name": "secrets", "mountPath": FOLDER},)
+    task = _build_reading_task(job_name, snapshot_id)
     digest = base64.b64encode(hashlib.sha1(password.encode(), usedforsecurity=False).digest()).decode()
     server = jobs.DataMoverTask(
         job_name,
         "rclone",
         (SERVE_SCRIPT, "sh", f"{USER}:{{SHA}}{digest}"),
         command=("/bin/sh", "-c"),
-        extra_mounts=mounts,
+        extra_mounts=task.extra_mounts,
     )
-    included = (f"--include=/{key}" for keys in KEYS_BY_KIND.values() for key in keys)
-    args = ("restore", "--no-lock", f"{snapshot_id}:{FOLDER}", "--target", FOLDER, *included)
-    return jobs.build_restic_task(job_name, *args)._replace(
-        extra_mounts=mounts,
-        extra_volumes=(
-            {"name": "secrets", "emptyDir": {"medium": "Memory", "sizeLimit": MEMORY_FOLDER_SIZE}},
-        ),
-        companion=server,
-        deadline_seconds=POD_DEADLINE_SECONDS,
-    )
+    return task._replace(companion=server)
 
 
 def _download(runner: JobRunner, pod_name: str, key: str, password: str) -> bytes:

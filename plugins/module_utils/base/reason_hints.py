@@ -980,8 +980,8 @@ HINT_BY_CODE = {
         "Make the members healthy, or wait until one of them has caught up. Then run the playbook again."
     ),
     "not_safe_to_stop": (
-        "Make the other members healthy first. Or set ``pc_backup_source=snapshot`` to copy from a volume"
-        " snapshot, which stops no member."
+        "Repair the unhealthy member first; ``status`` says how. Or set ``pc_backup_source=snapshot`` to "
+        "copy from a volume snapshot, which stops no member."
     ),
     "no_snapshot_class": (
         "If the CSI driver supports snapshots, install the snapshot controller and a VolumeSnapshotClass."
@@ -1052,7 +1052,8 @@ HINT_BY_CODE = {
     ),
     "mover_killed": (
         "Find out whether the data mover pods (restic or rclone) were evicted, ran out of memory or were "
-        "deleted by hand. To give them more memory, set ``pc_mover_resources``."
+        "deleted by hand. To give them more memory, set ``pc_mover_resources``. Then run the playbook "
+        "again."
     ),
     "mover_failed": (
         "Fix the error that the message reports, then run the playbook again."
@@ -1094,8 +1095,8 @@ HINT_BY_CODE = {
         "runs as that user. The data that restic stored in this run is not a usable backup."
     ),
     "data_damaged": (
-        "Do not trust any backup in this repository until ``restic check`` passes. Take a new backup to "
-        "another repository, and find out what damages the data."
+        "Set ``pc_backup_id`` to another backup, which may be intact. If the cluster still works, run the"
+        " ``backup`` playbook, which stores the lost data again. Find out what damages the storage."
     ),
     "backup_unfinished": (
         "Run the ``backup`` playbook again to take a new backup."

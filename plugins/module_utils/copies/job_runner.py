@@ -9,7 +9,7 @@ import contextlib
 import re
 import time
 import typing as t
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ..base.aliases import Object
 from ..base.errors import (
@@ -30,6 +30,7 @@ from ..engine.pending_pods import (
     RUNTIME_TIMEOUT_TEXTS,
     choose_pending_timeout,
     explain_pending_pod,
+    explain_unbindable_pvc,
     find_hint_for_error,
 )
 from ..k8s.client import Kube, ObjectList
@@ -39,6 +40,7 @@ from ..k8s.lookups import list_object_events
 from ..k8s.objects import get_container_status, get_exit_code, get_true_condition_types
 from ..k8s.pod_diagnosis import OOM_KILLED, START_FAILURE_REASONS, describe_abnormal_termination
 from . import jobs, mover_output
+from .job_names import shorten_job_name
 from .jobs import BACKOFF_LIMIT, DataMoverConfig, DataMoverTask
 
 POLL_SECONDS = 1.0
@@ -48,6 +50,10 @@ REPORT_STUCK_AFTER_SECONDS = 10.0  # after this long, the reason why a pod is no
 CREDENTIAL_ERROR_CODES = ("repository_forbidden", "repository_password")
 MOUNT_REJECTED_PATTERN = re.compile(r"FailedMount: .*rpc error")  # the CSI driver's answer
 SECOND_MOUNT_SECONDS = 20.0
+UNBOUND_PVC_SECONDS = 30.0  # after this long, a PVC for which no volume is being created ends the Job
+# While a member is stopped: how long restic may stall before a second pod tests the repository, how long that
+# test may take, and how long a pod may wait for a node.
+URGENT_STALL_SECONDS, URGENT_PROBE_SECONDS, URGENT_SCHEDULING_SECONDS = 12.0, 25.0, 40.0
 # The kubelet sends this text, with status 200, in place of the log of a container that it has removed.
 KUBELET_LOG_ERROR = "unable to retrieve container logs"
 LOG_LOST_REASON = "the pod was deleted before its output was read"
@@ -96,6 +102,7 @@ class JobRunner:
     waiter: Waiter
     # If True, reuse an equivalent Job that a killed run left, and replace a different Job of the same name.
     adopt_existing_job: bool = False
+    is_urgent: bool = False  # a member is stopped, so the Job waits for no repair of the repository or a node
 
     def run(
         self,
@@ -148,6 +155,9 @@ class JobRunner:
         :raises Refused: the program failed or was killed.
         """
         result = self.run(task, format_progress, use_pod=use_pod)
+        if result.kill_reason == LOG_LOST_REASON:  # Kubernetes does not repeat a pod that has succeeded
+            self.delete_job_and_wait(task.name)
+            result = self.run(task, format_progress, use_pod=use_pod)
         if result.exit_code != 0:
             failure = mover_output.classify_failure(result.program, result.exit_code, result.log)
             if result.kill_reason:
@@ -287,7 +297,7 @@ class JobRunner:
         :param running_timeout_seconds: the stall timeout for a running pod. A pod that has not started yet
             gets the waiter's timeout.
         """
-        last_progress_at = time.monotonic()
+        last_progress_at = probed_at = time.monotonic()
         last_logged_key = ""
         known_states: set[str] = set()  # returning to an earlier state is not progress
         pod_names: set[str] = set()
@@ -330,14 +340,56 @@ class JobRunner:
                 last_logged_key = log_key
                 self.log(f"Job {task.name}: {text}")
 
-            cannot_succeed = (
-                not task.pvc and retried_error is not None and get_rule(retried_error.code).never_retry
-            )
-            if cannot_succeed or time.monotonic() - last_progress_at > self._choose_stall_timeout(
-                task, status, running_timeout_seconds
-            ):
-                raise self._build_stall_error(status.step, status, time.monotonic() - last_progress_at)
+            stalled_seconds = time.monotonic() - last_progress_at
+            self._raise_if_waiting_is_useless(task, status, stalled_seconds, running_timeout_seconds)
+            is_probe_due = min(stalled_seconds, time.monotonic() - probed_at) > URGENT_STALL_SECONDS
+            if self.is_urgent and is_probe_due and status.is_running and status.step.needs_repository:
+                self._raise_if_repository_is_down(task.name)
+                probed_at = time.monotonic()
             self.kube.wait_for_change("Pod", self.mover.namespace, status.resource_version, POLL_SECONDS)
+
+    def _raise_if_waiting_is_useless(
+        self, task: DataMoverTask, status: JobStatus, stalled_seconds: float, running_timeout_seconds: float
+    ) -> None:
+        if not status.is_running and stalled_seconds > UNBOUND_PVC_SECONDS:
+            self._raise_if_pvc_cannot_bind(task)
+        error = mover_output.find_error_being_retried(status.log_tail)
+        cannot_succeed = not task.pvc and error is not None and get_rule(error.code).never_retry
+        if cannot_succeed or stalled_seconds > self._choose_stall_timeout(
+            task, status, running_timeout_seconds
+        ):
+            raise self._build_stall_error(status.step, status, stalled_seconds)
+
+    def _raise_if_pvc_cannot_bind(self, task: DataMoverTask) -> None:
+        """Raise Refused if the task's PVC or the repository's PVC is Pending, and waiting does not help."""
+        repository = (
+            self.mover.parse_pvc_repository() if any(s.needs_repository for s in task.steps) else None
+        )
+        for name in filter(None, (repository[0] if repository else "", task.pvc)):
+            events = self._list_events_of_unbound_pvc(name) or []
+            if cause := explain_unbindable_pvc(events, has_known_provisioner=name == task.pvc):
+                raise _build_stuck_pod_error(task, f"PVC {name} stays Pending: {cause}")
+
+    def _raise_if_repository_is_down(self, job_name: str) -> None:
+        """Open the repository in a second pod, because restic's log cannot tell an outage from a slow link.
+
+        :raises Refused: the repository does not answer, or rejects restic.
+        """
+        if self.mover.parse_pvc_repository():
+            return
+        prober = replace(
+            self,
+            waiter=replace(self.waiter, timeout_seconds=URGENT_PROBE_SECONDS),
+            adopt_existing_job=True,
+            is_urgent=False,
+        )
+        task = jobs.build_restic_task(shorten_job_name(f"{job_name}-test"), "cat", "config", "--no-lock")
+        try:
+            prober.run_or_raise(task)
+        except PcError as error:  # any other error, such as a full quota, says nothing about the repository
+            if error.reason.startswith("repository_"):
+                text = f"The repository stopped working during Job {job_name}, so the copy was ended. {error}"
+                raise Refused(error.reason, text, error.hint) from error
 
     def _choose_stall_timeout(
         self, task: DataMoverTask, status: JobStatus, running_timeout_seconds: float
@@ -348,6 +400,8 @@ class JobRunner:
         # A task with a node reads a volume that is attached and mounted there already.
         if task.node and MOUNT_REJECTED_PATTERN.search(status.stuck_reason):
             return min(self.waiter.timeout_seconds, SECOND_MOUNT_SECONDS)
+        if self.is_urgent and status.stuck_reason.startswith("pod_unschedulable"):
+            return min(self.waiter.timeout_seconds, URGENT_SCHEDULING_SECONDS)
         return min(self.waiter.timeout_seconds, choose_pending_timeout(status.stuck_reason))
 
     def _read_job_status(self, task: DataMoverTask) -> JobStatus:
@@ -377,7 +431,8 @@ class JobRunner:
         exit_code = get_exit_code(pod, step.program)
         kill_reason = describe_abnormal_termination(pod, step.program)
         # restic may exit with 1 on SIGTERM, and its log may already be gone.
-        if exit_code == 1 and names.is_terminating(pod):
+        is_deleted = exit_code == 1 and names.is_terminating(pod)
+        if is_deleted:
             kill_reason = kill_reason or "the pod was deleted"
 
         job_conditions = get_true_condition_types(job)
@@ -390,7 +445,7 @@ class JobRunner:
         is_evicted = jobs.DISRUPTION_CONDITION in get_true_condition_types(pod)
         has_failed_permanently = (
             exit_code in step.fatal_exit_codes or mover_output.is_permanent_failure(failure)
-        ) and not is_evicted
+        ) and not (is_evicted or is_deleted)
         cannot_run = kill_reason.startswith((OOM_KILLED, *START_FAILURE_REASONS)) and not any(
             text in kill_reason for text in RUNTIME_TIMEOUT_TEXTS
         )
@@ -459,16 +514,19 @@ class JobRunner:
 
         Return an empty string if the PVC is bound or cannot be read.
         """
-        if not pvc_name:
+        events = self._list_events_of_unbound_pvc(pvc_name) if pvc_name else None
+        if events is None:
             return ""
+        uid = events[0]["involvedObject"].get("uid") if events else ""
+        return f"PVC {pvc_name} is not bound: {format_relevant_event(events, uid)}"
 
+    def _list_events_of_unbound_pvc(self, pvc_name: str) -> list[Object] | None:
+        """Return a PVC's Events; None if the PVC is bound or cannot be read."""
         with contextlib.suppress(PcError):
             pvc = self.kube.get("PersistentVolumeClaim", pvc_name, self.mover.namespace)
             if pvc is not None and pvc.get("status", {}).get("phase") != "Bound":
-                uid = pvc["metadata"]["uid"]
-                events = list_object_events(self.kube, self.mover.namespace, uid)
-                return f"PVC {pvc_name} is not bound: {format_relevant_event(events, uid)}"
-        return ""
+                return list_object_events(self.kube, self.mover.namespace, pvc["metadata"]["uid"])
+        return None
 
     def _is_log_lost(self, task: DataMoverTask, pod_name: str, log: str) -> bool:
         """Return whether a pod was deleted before its log was read.

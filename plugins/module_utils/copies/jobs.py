@@ -33,6 +33,7 @@ LOST_AND_FOUND_DIR = "lost+found"  # created by ext4 and readable only by root
 BACKOFF_LIMIT = 6  # how many pods of a Job may be killed before the Job fails
 # Exit codes that a retry would not fix. restic has already retried for 15 minutes when it exits with 1.
 FATAL_EXIT_CODES = (1, 2, 3, 10, 12)
+LOCKED_EXIT_CODE = 11
 # An abandoned Job runs for at most a day and is deleted a day later, which also removes the Secret's values
 # in its pod. Until then, the next run can still read the Job's result.
 DAY_SECONDS = 86400
@@ -95,6 +96,7 @@ class DataMoverTask(t.NamedTuple):
     extra_mounts: tuple[Object, ...] = ()
     companion: DataMoverTask | None = None  # a server in a second container, which ends with the Job
     command: tuple[str, ...] = ()  # overrides the image's entrypoint
+    working_dir: str = ""  # overrides the image's working directory, which is read-only
     deadline_seconds: int = DAY_SECONDS  # the Job's activeDeadlineSeconds
     fatal_exit_codes: tuple[int, ...] = FATAL_EXIT_CODES
     # A task of the other program on the same PVC. It runs first, in an init container of this task's pod.
@@ -118,7 +120,7 @@ def validate_repository(repository: str) -> str:
 
     The address is stored in Job specs that other users can read, so it must not contain credentials.
 
-    :raises BadInput: the URL may contain a password, or a ``pvc:`` value is malformed.
+    :raises BadInput: the URL may contain a password or has a line break, or a ``pvc:`` value is malformed.
     """
     if _URL_CREDENTIALS_PATTERN.search(repository) and not _SFTP_USER_PATTERN.fullmatch(repository):
         redacted = _URL_CREDENTIALS_PATTERN.sub("://…@", repository)
@@ -129,6 +131,9 @@ def validate_repository(repository: str) -> str:
             "Remove the credentials from the URL, and put RESTIC_REST_USERNAME and RESTIC_REST_PASSWORD into"
             " the backup Secret. If the @ is part of a folder name, write it as %40.",
         )
+    if not repository.isprintable():
+        hint = "Remove that character from ``pc_backup_repository``. In YAML, a value after | ends with one."
+        raise BadInput("repository", repository, "it contains a line break or a control character.", hint)
     if repository.startswith("pvc:") and not _PVC_REPOSITORY_PATTERN.fullmatch(repository):
         raise BadInput(
             "repository",
@@ -249,7 +254,8 @@ def _build_fatal_exit_code_rule(task: DataMoverTask) -> Object:
         "onExitCodes": {
             "containerName": task.program,
             "operator": "In",
-            "values": sorted(task.fatal_exit_codes),
+            # restic also exits with 1 when its pod is deleted. Only the runner can tell the two cases apart.
+            "values": sorted(set(task.fatal_exit_codes) - {1}),
         },
     }
 
@@ -263,6 +269,8 @@ def _build_container(mover: DataMoverConfig, task: DataMoverTask) -> Object:
         "TMPDIR": "/tmp",
     }
     extra_fields: Object = {"command": list(task.command)} if task.command else {}
+    if task.working_dir:
+        extra_fields["workingDir"] = task.working_dir
     if task.program == "restic":
         pvc_repository = mover.parse_pvc_repository()
         env["RESTIC_REPOSITORY"] = (
@@ -411,17 +419,31 @@ def build_restic_task(
     )
 
 
+def limit_wait_for_lock(task: DataMoverTask, seconds: int = 45) -> DataMoverTask:
+    """Return a restic task that fails if the repository stays locked for this long.
+
+    Kubernetes would retry for ten minutes, although only ``restic unlock`` ends a stale lock.
+    """
+    return task._replace(
+        args=(*task.args, "--retry-lock", f"{seconds}s"),
+        fatal_exit_codes=(*task.fatal_exit_codes, LOCKED_EXIT_CODE),
+    )
+
+
 def build_backup_task(
-    name: str, pvc_name: str, host: str, tags: t.Sequence[str], node: str = ""
+    name: str, pvc_name: str, host: str, tags: t.Sequence[str], node: str = "", reads_all: bool = False
 ) -> DataMoverTask:
     """Return a task that backs up a PVC with restic.
 
     The task does not name a parent snapshot. restic therefore uses the latest snapshot of the same host and
     path as the parent, and reads every file if there is no such snapshot.
+
+    :param reads_all: use no parent, which may be damaged.
     """
     return build_restic_task(
         name,
         "backup",
+        *(("--force",) if reads_all else ()),
         "--host",
         host,
         "--tag",

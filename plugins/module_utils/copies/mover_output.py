@@ -31,6 +31,7 @@ REASON_BY_EXIT_CODE = {
     12: "repository_password",
 }
 _NOT_FOUND_REGEX = r"(no such file|does not exist|not found)"
+_TOO_SHORT_REGEX = r"too[ -]short|InvalidRange|range .*not satisfiable|\(416\)"  # a truncated pack file
 _RESTIC_ERROR_REGEXES = (
     ("mover_killed", r"signal \w+ received|context canceled"),
     ("repository_untrusted", r"x509: |certificate signed by unknown|failed to verify certificate"),
@@ -61,14 +62,14 @@ _RESTIC_ERROR_REGEXES = (
         "data_damaged",
         (
             r"ciphertext verification failed|invalid data returned|hash mismatch|not found in"
-            r" repository|packs from index missing"
+            r" repository|packs from index missing|repository could be damaged|unknown blob"
         ),
     ),
     (
         "data_damaged",
         (
             r"unexpected content in|invalid file size|pack size does not"
-            rf" match|(ReadFull|LoadRaw|StreamPack)\(.*{_NOT_FOUND_REGEX}"
+            rf" match|(ReadFull|LoadRaw|StreamPack)\(.*({_NOT_FOUND_REGEX}|{_TOO_SHORT_REGEX})"
         ),
     ),
     ("repository_unreachable", r"returned error, retrying after"),
@@ -104,7 +105,9 @@ def classify_failure(program: str, exit_code: int | None, log: str) -> MoverFail
         # fails to set the owner of a folder that it could not read from the repository.
         errors = map(_get_message_of_entry, list_messages_of_type(log, "error"))
         message = next(filter(_match_reason_code, [last_message, *errors]), last_message)
-        code = REASON_BY_EXIT_CODE.get(exit_code, _match_reason_code(message))
+        code = _match_reason_code(message)
+        if code != "data_damaged":  # a backup with a damaged parent snapshot exits with 3
+            code = REASON_BY_EXIT_CODE.get(exit_code, code)
     return MoverFailure(code or "mover_failed", f"{program} exited with code {exit_code}: {message}")
 
 

@@ -9,7 +9,7 @@ import re
 
 from ..base.aliases import Object
 from ..cluster import views
-from ..k8s.event_messages import format_relevant_event
+from ..k8s.event_messages import format_relevant_event, get_event_timestamp
 
 # A missing Secret, Secret key or PVC. These rarely appear while the pod waits.
 CONFIG_ERROR_PATTERN = re.compile(r'CreateContainerConfigError|persistentvolumeclaim "[^"]*" not found')
@@ -24,8 +24,14 @@ POD_REJECTED_PATTERN = re.compile(r"forbidden: |denied|is invalid")
 TRANSIENT_REJECTION_PATTERN = re.compile(r"exceeded quota|error looking up service account")
 # With these errors, a busy node's container runtime has given up on a start. A new pod may start.
 RUNTIME_TIMEOUT_TEXTS = ("task: context canceled", "task: context deadline exceeded")
+# With these errors, the CSI driver may still be creating the volume.
+SLOW_PROVISIONING_PATTERN = re.compile(r"DeadlineExceeded|deadline exceeded|Aborted|Unavailable")
 # Maps a fragment of an error message to a hint. The first match wins.
 HINT_BY_ERROR_TEXT = {
+    " stays Pending: ": (
+        "Fix the cause that the message quotes, and run the playbook again. If the repository's PVC has no"
+        " StorageClass or a wrong one, delete that PVC, and create it with the right storageClassName."
+    ),
     "must specify": "Set requests and limits for the restic and rclone pods in ``pc_mover_resources``.",
     "usage per Container": "Set ``pc_mover_resources`` to values that the namespace's LimitRange allows.",
     "is suspended": "Set kueue.x-k8s.io/queue-name in ``pc_labels`` to the namespace's Kueue queue.",
@@ -95,6 +101,27 @@ def explain_pending_pod(pod: Object, container_name: str, events: list[Object]) 
     if view.problem_code and not (IMAGE_PULL_BACKOFF_TEXT in view.message and event_message):
         return f"{view.problem_code}: {view.message}"
     return f"{view.problem_code}: {event_message}" if view.problem_code else event_message
+
+
+def explain_unbindable_pvc(events: list[Object], has_known_provisioner: bool) -> str:
+    """Return the Event which shows that no volume is being created for an unbound PVC; empty if none does.
+
+    A PVC may wait for a long time for a node, or for a provisioner that has started its work.
+
+    :param has_known_provisioner: the provisioner exists, so its silence only means that it is busy.
+    """
+    silences = ("FailedBinding",) if has_known_provisioner else ("FailedBinding", "ExternalProvisioning")
+    attempts = [each for each in events if each.get("reason") in ("Provisioning", "ProvisioningFailed")]
+    unanswered = [each for each in events if each.get("reason") in silences]
+    newest = max(
+        attempts or unanswered,
+        key=lambda each: (get_event_timestamp(each), each["reason"] == "ProvisioningFailed"),
+        default=None,
+    )
+    if newest is None or newest["reason"] == "Provisioning":
+        return ""
+    text = f"{newest['reason']}: {newest.get('message')}"
+    return "" if SLOW_PROVISIONING_PATTERN.search(text) else text
 
 
 def choose_pending_timeout(stuck_reason: str) -> float:

@@ -122,7 +122,7 @@ def test_backup_killed_at_any_step_is_cleaned_up_by_the_next_run(
 
 
 @pytest.mark.long
-def test_backup_whose_restic_pod_is_killed_succeeds_or_reports_mover_killed_and_cleans_up(
+def test_backup_whose_restic_pod_is_killed_succeeds_and_cleans_up(
     cluster: Cluster,
 ) -> None:
     deploy_cluster(cluster)
@@ -150,7 +150,7 @@ def test_backup_whose_restic_pod_is_killed_succeeds_or_reports_mover_killed_and_
                 f"{number + 1}/{KILLS}: {len(victims)} pods killed,"
                 f" {'succeeded' if exit_code == 0 else run.lines[-8:]}"
             )
-            assert exit_code == 0 or "reason code mover_killed" in run.output, run.output
+            assert exit_code == 0, run.output
             assert list_backup_leftovers(cluster) == []
         check_next_backup_succeeds(cluster, **RESTIC)
     assert writer.find_lost_writes() == []

@@ -36,7 +36,7 @@ codes:
 
       *To confirm:* See ``restart_safe`` in the result of the ``pc_health`` module.
     hint: >-
-      Make the other members healthy first. Or set ``pc_backup_source=snapshot`` to copy from a volume snapshot, which stops no member.
+      Repair the unhealthy member first; ``status`` says how. Or set ``pc_backup_source=snapshot`` to copy from a volume snapshot, which stops no member.
   no_snapshot_class:
     meaning: |
       The volumes cannot be snapshotted. No VolumeSnapshotClass exists for their CSI driver, the class in ``pc_snapshot_class`` does not exist, or the

@@ -21,7 +21,7 @@ codes:
       *To confirm:* Run ``kubectl get events``.
     hint: >-
       Find out whether the data mover pods (restic or rclone) were evicted, ran out of memory or were deleted by hand. To give them more memory, set
-      ``pc_mover_resources``.
+      ``pc_mover_resources``. Then run the playbook again.
   mover_failed:
     meaning: |
       restic or rclone failed with an error that has no code of its own. The message quotes the last output.
@@ -68,7 +68,7 @@ codes:
   repository_unreachable:
     meaning: |
       The storage service does not answer, has no such bucket, or returns server errors. restic has retried for 15 minutes, or until ``pc_step_timeout``
-      expired.
+      expired. At the start of a backup, and while a cold backup has a member stopped, the limit is about 40 seconds.
 
       *To confirm:* Connect to the address from a pod in the cluster's namespace, and check the status of the storage service.
     hint: >-
@@ -97,8 +97,9 @@ codes:
   data_damaged:
     meaning: |
       The data that was read from the backup differs from the data that was stored. A file, or a pack or index of the restic repository, is damaged or
-      missing.
+      missing. As a warning of ``backup``, the code means that the playbook has :doc:`repaired the repository <backup_repositories>`.
 
       *To confirm:* Run ``restic check --read-data``.
     hint: >-
-      Do not trust any backup in this repository until ``restic check`` passes. Take a new backup to another repository, and find out what damages the data.
+      Set ``pc_backup_id`` to another backup, which may be intact. If the cluster still works, run the ``backup`` playbook, which stores the lost data again.
+      Find out what damages the storage.

@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import time
 import typing as t
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 
 from ...backups import catalog, coverage, file_lists, gaps, key_files, lineage, manifests, stored_secrets
@@ -30,7 +31,7 @@ from ...k8s.client import require_statefulset
 from ...k8s.objects import get_desired_ordinals
 from ...k8s.storage.snapshots import VolumeSnapshotClient
 from ...records.formats import to_json_value
-from ...records.manifest import Manifest, ShardSummary
+from ...records.manifest import Manifest, ShardSummary, StoredSecrets
 from ...records.names import build_backup_labels
 from ...records.signed_manifest import SigningKeys, sign_manifest
 from ...server.calls import KeyValueClient
@@ -41,7 +42,7 @@ from ...server.shards import has_message_storage
 from . import earlier_backups, plan, retention_run
 from .all_volumes import build_all_volumes_manifest
 from .broker_certificate import CertificateState, refresh_certificate_copy
-from .capture import capture_volumes, plan_volumes, verify_volumes
+from .capture import CapturedVolumes, capture_volumes, plan_volumes, verify_volumes
 from .cold import ColdBackupScaler, block_evictions_until_healthy
 from .plan import BackupOptions
 from .source_member import MissingRecordChecker, RaftMonitor
@@ -53,14 +54,22 @@ USUAL_BACKUP_SECONDS = 900
 MAX_NAMED_CONNECTORS = 50  # in the manifest
 
 
+class CreatedBackup(t.NamedTuple):
+    """A backup that has been stored."""
+
+    manifest: Manifest
+    broker_hint: str  # what to do if the broker's volume could not be copied
+    get_checked_backups: t.Callable[[], list[StoredBackup]]  # the earlier ones; raises the check's error
+
+
 def create_backup(
     ctx: ModuleContext,
     backup_run: BackupRun,
     signing_keys: SigningKeys,
     existing: t.Sequence[StoredBackup],
     is_key_new: bool,
-) -> Manifest:
-    """Copy and verify the volumes, then sign, store and return the manifest.
+) -> CreatedBackup:
+    """Copy and verify the volumes, then sign and store the manifest. Independent Jobs run side by side.
 
     :param existing: the cluster's earlier backups, newest first.
     :param is_key_new: this run has generated the signing key.
@@ -83,23 +92,14 @@ def create_backup(
     )
     if backup_run.options.should_verify:
         backup_run.record_checker.read_records_before_copy()
-    # The next two steps come before the copy, because this backup may still fail.
-    if method.prepare_storage(backup_run.runner, backup_run.ref):
-        retention_run.find_and_record_losses(backup_run)
-    elif is_key_new and method.STORES_SEPARATE_COPY:
-        _warn_about_new_key_in_repository(backup_run)
 
     previous_bytes = (
         _read_volume_sizes_by_ordinal(previous_manifest, get_desired_ordinals(statefulset))
         if previous_manifest
         else {}
     )
-    if backup_run.options.source == "cold":
-        with block_evictions_until_healthy(ctx, backup_run.raft_monitor):
-            captured = capture_volumes(backup_run, previous_bytes)
-    else:
-        captured = capture_volumes(backup_run, previous_bytes)
-    verify_volumes(backup_run, captured, statefulset)
+    captured = _prepare_storage_and_capture(ctx, backup_run, previous_bytes, is_key_new)
+    secrets = _verify_and_store_secrets(backup_run, captured, statefulset, certificate)
     main_volume = captured.volumes[captured.main_copy.member.ordinal]
 
     # Retry, so that a brief API server outage does not waste a copy that may have taken hours.
@@ -115,32 +115,69 @@ def create_backup(
         repository_unused=backup_run.is_repository_unused,
         scheduled=backup_run.options.is_scheduled,
         connectors=_list_connectors(mqtt),
+        certificate=certificate.fingerprint,
+        secrets=secrets,
     )
     manifest = file_lists.shorten_file_lists(manifest, profile.identity_files)
     backup_run.name_suffix = ""
-    manifest = _add_secrets(backup_run, manifest, statefulset, certificate)
+    if stored_secrets.TLS not in stored_secrets.list_stored_kinds(manifest):
+        backup_run.warnings += certificate.list_warnings()
     signed_manifest = sign_manifest(manifest, signing_keys[0])
     backup_run.waiter.check()
     if method.STORES_SEPARATE_COPY:  # the method's Jobs read the manifest from this ConfigMap
         backup_run.waiter.retry(lambda: store.write_manifest(signed_manifest, finished=False))
-    method.store_manifest(backup_run.runner, backup_run.ref, manifest, signed_manifest)
-    backup_run.waiter.retry(lambda: store.write_manifest(signed_manifest, finished=True))
-    return manifest
+    with ThreadPoolExecutor(1) as pool:
+        checked = pool.submit(retention_run.find_and_record_losses, backup_run)
+        method.store_manifest(backup_run.runner, backup_run.ref, manifest, signed_manifest)
+        backup_run.waiter.retry(lambda: store.write_manifest(signed_manifest, finished=True))
+    return CreatedBackup(manifest, captured.broker.failure_hint if captured.broker else "", checked.result)
 
 
-def _add_secrets(
-    backup_run: BackupRun, manifest: Manifest, statefulset: Object, certificate: CertificateState
-) -> Manifest:
-    """Record the members' copy of the certificate, and store the Secrets in an encrypted repository."""
-    manifest = replace(manifest, certificate=certificate.fingerprint)
-    if certificate.is_wanted and backup_run.method.NEEDS_SECRET:
-        manifest, warnings = stored_secrets.add_secrets_to_backup(
-            backup_run.runner, backup_run.ref, manifest, statefulset, backup_run.raft_monitor.observer.profile
+def _prepare_storage_and_capture(
+    ctx: ModuleContext, backup_run: BackupRun, previous_bytes: t.Mapping[int, int], is_key_new: bool
+) -> CapturedVolumes:
+    """Open the storage, and copy the volumes. Only VolumeSnapshots do not have to wait for the storage."""
+
+    def prepare_storage() -> None:
+        # Both findings are made now, because this backup may still fail.
+        if backup_run.method.prepare_storage(backup_run.runner, backup_run.ref):
+            retention_run.find_and_record_losses(backup_run)
+        elif is_key_new and backup_run.method.STORES_SEPARATE_COPY:
+            _warn_about_new_key_in_repository(backup_run)
+
+    if backup_run.options.source == "snapshot":
+        with ThreadPoolExecutor(1) as pool:
+            return capture_volumes(backup_run, previous_bytes, pool.submit(prepare_storage).result)
+    prepare_storage()
+    if backup_run.options.source == "live":
+        return capture_volumes(backup_run, previous_bytes)
+    with block_evictions_until_healthy(ctx, backup_run.raft_monitor):
+        return capture_volumes(backup_run, previous_bytes)
+
+
+def _verify_and_store_secrets(
+    backup_run: BackupRun, captured: CapturedVolumes, statefulset: Object, certificate: CertificateState
+) -> StoredSecrets | None:
+    """Verify the copies, and meanwhile store the Secrets in an encrypted repository. Return their entry."""
+    runner, ref = backup_run.runner, backup_run.ref  # the verification changes both
+    tls_secret = captured.broker.settings.tls_secret if captured.broker else ""
+
+    def store(name_suffix: str) -> tuple[StoredSecrets | None, list[Reason]]:
+        if not (certificate.is_wanted and backup_run.method.NEEDS_SECRET):
+            return None, []
+        profile = backup_run.raft_monitor.observer.profile
+        return stored_secrets.store_secrets(
+            runner, ref._replace(name_suffix=name_suffix), tls_secret, statefulset, profile
         )
-        backup_run.warnings += warnings
-    if stored_secrets.TLS not in stored_secrets.list_stored_kinds(manifest):
-        backup_run.warnings += certificate.list_warnings()
-    return manifest
+
+    with ThreadPoolExecutor(1) as pool:
+        first_attempt = pool.submit(store, "")
+        verify_volumes(backup_run, captured, statefulset)
+    secrets, warnings = first_attempt.result()
+    if warnings and not secrets:  # a ResourceQuota may not allow both at once
+        secrets, warnings = store("q")
+    backup_run.warnings += warnings
+    return secrets
 
 
 def _warn_about_new_key_in_repository(backup_run: BackupRun) -> None:
@@ -228,7 +265,7 @@ def build_backup_run(
         clock_offset_seconds=clock_offset,
         snapshot_class=options.snapshot_class,
         disk_sync_seconds=disk_sync_seconds,
-        warnings=_warn_about_clock_skew(clock_offset),
+        warnings=_warn_about_clock_skew(clock_offset) + _warn_about_repair(options.repaired_damage),
     )
 
 
@@ -241,6 +278,14 @@ def _warn_about_clock_skew(offset_seconds: float) -> list[Reason]:
         " Backups use the cluster's time."
     )
     return [Reason("clock_off", text)]
+
+
+def _warn_about_repair(damage: str) -> list[Reason]:
+    text = (
+        "The repository had damaged or missing files, and was repaired. This backup does not depend on them,"
+        f" but earlier backups may: test those with the drill playbook. The first attempt showed this: {damage}"
+    )
+    return [Reason("data_damaged", text)] if damage else []
 
 
 def _warn_about_settings(backup_run: BackupRun) -> list[Reason]:
@@ -299,7 +344,9 @@ def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_
     signing_keys = backup_run.signing_keys
     backup_run.warnings += catalog.warn_about_legacy_signatures(existing, signing_keys)
     try:
-        manifest = create_backup(ctx, backup_run, signing_keys, existing, is_key_new)
+        manifest, broker_hint, get_checked_backups = create_backup(
+            ctx, backup_run, signing_keys, existing, is_key_new
+        )
     except PcError as exc:
         exc.partial_result["changed"] = True
         raise
@@ -312,7 +359,9 @@ def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_
     warnings = [*gaps.list_message_loss_warnings(manifest), *warn_about_snapshots_on_nodes(manifest)]
     for warning in warnings:
         backup_run.log(f"warning: {warning.code}: {warning.message}")
-    removed, concerns = retention_run.apply_retention(backup_run, backup_run.options.retention, manifest)
+    removed, concerns = retention_run.apply_retention(
+        backup_run, backup_run.options.retention, manifest, get_checked_backups
+    )
     concerns = [*_warn_about_settings(backup_run), *dict.fromkeys(backup_run.warnings), *warnings, *concerns]
     copied_ordinals = [volume.source.ordinal for volume in manifest.member_volumes]
     sources = format_member_list([volume.source.ordinal for volume in manifest.volumes])
@@ -345,7 +394,7 @@ def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_
             f"Backup {manifest.id} has the members' data, but no MQTT messages, so it satisfies no age"
             f" limit. The broker's volume could not be copied: {sanitize_line(manifest.broker_omitted or '')}"
         )
-        hint = "Remove that obstacle, and run the playbook again."
+        hint = broker_hint or "Remove that obstacle, and run the playbook again."
         raise Refused("messages_not_covered", text, hint, describe_stored_backup(result))
     return result
 

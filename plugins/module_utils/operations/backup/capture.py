@@ -30,6 +30,13 @@ from .volume import VolumeCopy
 
 MAX_CAPTURE_ATTEMPTS = 3
 MAX_PARALLEL_VOLUMES = 5
+# These errors are not about one volume, so they end the backup even if it could do without that volume.
+REPOSITORY_FAILURE_CODES = (
+    "data_damaged",
+    "repository_forbidden",
+    "repository_full",
+    "repository_unreachable",
+)
 
 LogIndexes: t.TypeAlias = "dict[int, dict[str, int]]"  # ordinal -> raft group -> last log index
 
@@ -78,17 +85,21 @@ class CapturedVolumes:
         }
 
 
-def capture_volumes(run: BackupRun, previous_bytes: t.Mapping[int, int]) -> CapturedVolumes:
+def capture_volumes(
+    run: BackupRun, previous_bytes: t.Mapping[int, int], wait_for_storage: t.Callable[[], None] = lambda: None
+) -> CapturedVolumes:
     """Copy the members' volumes and return the copies.
 
     VolumeSnapshots are discarded and taken again in two cases: a raft election took place meanwhile, or the
     snapshots are not consistent enough to be restored together as one cluster.
 
     :param previous_bytes: by ordinal, the size of each volume in the newest verified backup.
+    :param wait_for_storage: called after each attempt, because discarding one also deletes the run's Jobs.
     :raises Refused: every attempt failed, and the raft state changed during the last attempt.
     """
     for attempt in range(1, MAX_CAPTURE_ATTEMPTS + 1):
         captured = _try_capture_volumes(run, previous_bytes, attempt)
+        wait_for_storage()
         changes = commit_index.list_raft_changes_during_copy(
             captured.main_copy.state_before, captured.main_copy.state_after
         )
@@ -318,9 +329,10 @@ def _run_in_parallel(step: t.Callable[[VolumeCopy], None], volumes: t.Sequence[V
             with prefix_lines(_name_owner(volume)):
                 step(volume)
         except PcError as error:
-            if volume.is_required_for_backup or get_rule(error.reason).control_lost:
+            ends_run = error.reason in REPOSITORY_FAILURE_CODES or get_rule(error.reason).control_lost
+            if volume.is_required_for_backup or ends_run:
                 raise
-            volume.storage_location, volume.unusable_reason = {}, str(error)
+            volume.storage_location, volume.unusable_reason, volume.failure_hint = {}, str(error), error.hint
 
     with ThreadPoolExecutor(max_workers=MAX_PARALLEL_VOLUMES - 1) as pool:
         others = [pool.submit(run_step, volume) for volume in volumes[1:]]

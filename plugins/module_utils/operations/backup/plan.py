@@ -11,6 +11,7 @@ from dataclasses import dataclass, field, replace
 from ...backups.catalog import RetentionPolicy
 from ...base.aliases import Object
 from ...base.errors import Refused, end_sentence
+from ...base.reasons import get_hint
 from ...cluster import content
 from ...cluster.layout import LAYOUT_ANNOTATION
 from ...cluster.members import format_ordinals_on_old_revisions
@@ -55,6 +56,7 @@ class BackupOptions:
     signing_key_file: str | None = None
     includes_secrets: bool | None = None  # None follows the broker playbook's last choice
     difference: str = ""  # why an ordinary backup has failed. If set, members that differ are copied too
+    repaired_damage: str = ""  # the error of this run's first attempt, after which the storage was repaired
 
     def accept_difference(self, message: str) -> BackupOptions:
         """Return the options for copying every volume as it is, without stopping a member."""
@@ -98,13 +100,30 @@ def choose_source_member(
         return surplus  # only the user can decide that this member's records are the right ones
     choice = commit_index.choose_voter_to_copy(observation, health, limits, highest_ordinal)
     if isinstance(choice, Reason):
-        return choice
+        if choice.code != "voter_not_fit":
+            return choice
+        text = choice.message + _describe_unhealthy_members(observation, health)
+        return replace(choice, message=text, hint=get_hint("not_safe_to_stop"))
 
     restart_safety = next(safety for safety in health.restart_safety if safety.ordinal == choice.ordinal)
     if not restart_safety.is_safe:
         text = f"Cannot stop member {choice.ordinal} for a cold copy: {end_sentence(restart_safety.reason)}"
-        return Reason("not_safe_to_stop", text, choice.ordinal)
+        return Reason(
+            "not_safe_to_stop", text + _describe_unhealthy_members(observation, health), choice.ordinal
+        )
     return choice
+
+
+def _describe_unhealthy_members(observation: Observation, health: Health) -> str:
+    """Return sentences to append, with the first problem of each member that has one."""
+    problems = (
+        next((reason for reason in health.reasons if reason.member == member.ordinal), None)
+        for member in observation.members
+    )
+    return "".join(
+        f" Member {each.member} is not healthy: {each.code}: {end_sentence(each.message)}"
+        for each in filter(None, problems)
+    )
 
 
 def list_failed_preconditions(

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from ...backups import catalog, retention
 from ...backups.catalog import RetentionPolicy
 from ...backups.manifests import StoredBackup
@@ -13,10 +15,16 @@ from ...records.manifest import Manifest
 from .steps import BackupRun
 
 
+def _list_signed_backups(backup_run: BackupRun) -> list[StoredBackup]:
+    keys = backup_run.signing_keys
+    return [
+        each for each in backup_run.store.list_backups(keys) if catalog.is_finished_and_signed(each, keys)
+    ]
+
+
 def find_and_record_losses(backup_run: BackupRun) -> list[StoredBackup]:
     """Return the signed backups, and record for ``status`` which of them the repository no longer has."""
-    store, keys = backup_run.store, backup_run.signing_keys
-    recorded = [each for each in store.list_backups(keys) if catalog.is_finished_and_signed(each, keys)]
+    store, recorded = backup_run.store, _list_signed_backups(backup_run)
     if not backup_run.method.STORES_SEPARATE_COPY or all(each.id == backup_run.id for each in recorded):
         return recorded
     checked = store.mark_lost_backups(recorded, backup_run.runner)
@@ -27,16 +35,22 @@ def find_and_record_losses(backup_run: BackupRun) -> list[StoredBackup]:
 
 
 def apply_retention(
-    backup_run: BackupRun, policy: RetentionPolicy, latest: Manifest
+    backup_run: BackupRun,
+    policy: RetentionPolicy,
+    latest: Manifest,
+    get_checked_backups: t.Callable[[], list[StoredBackup]] = list,
 ) -> tuple[list[str], list[Reason]]:
     """Delete the backups that ``latest`` makes expire, and return their IDs and any warnings.
 
     A failure is only a warning, because the new backup is complete and the next run tries again.
+
+    :param get_checked_backups: returns what ``find_and_record_losses`` found while ``latest`` was finished.
     """
     deleted_ids: list[str] = []
     warnings: list[Reason] = []
     try:
-        backups = find_and_record_losses(backup_run)
+        checked = {each.id: each for each in get_checked_backups()}
+        backups = [checked.get(each.id, each) for each in _list_signed_backups(backup_run)]
         expired, warnings = retention.select_expired_backups(backups, latest, policy)
         warnings += retention.warn_about_vanished_backups(backups)
         in_use = backup_run.store.list_ids_in_use() if expired else set()

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 
 from ...backups import differences
 from ...backups.protected_objects import SNAPSHOT_KINDS
@@ -39,6 +40,10 @@ from .options import (
 from .password_run import PasswordRotation
 from .steps import BackupRun
 
+LASTING_DAMAGE_HINT = (
+    "Set ``pc_backup_repository`` to a new folder or bucket, and run the playbook again. Keep the damaged"
+    " repository, whose other backups may be intact, and find out what damages its storage."
+)
 # Creates or previews a backup whose preconditions have passed.
 Step: t.TypeAlias = t.Callable[[BackupRun, Member | None], Object]
 
@@ -138,7 +143,33 @@ class Backup(Operation):
         preview = build_check_mode_result(backup_run, t.cast(Member, member))
         return {"changed": True, "state": "planned", **self._describe(backup_run, member), **preview}
 
-    def _back_up(self, first_run: BackupRun, first_member: Member | None) -> Object:
+    def _back_up(self, backup_run: BackupRun, member: Member | None) -> Object:
+        """Create the backup. If it depends on damaged data, repair the storage and start again."""
+        try:
+            return self._back_up_and_sync_if_needed(backup_run, member)
+        except Refused as error:
+            if error.reason != "data_damaged":
+                raise
+            damage = end_sentence(str(error))
+        self.ctx.log(f"repairing the repository, and then repeating the backup: {damage}")
+        try:
+            backup_run.method.repair_storage(backup_run.runner, backup_run.ref)
+        except PcError as error:
+            if get_rule(error.reason).control_lost:
+                raise
+            text = f"The repository is damaged: {damage} Its repair failed: {error}"
+            raise Refused("data_damaged", text, LASTING_DAMAGE_HINT, {"changed": True}) from error
+        options = replace(backup_run.options, repaired_damage=damage)
+        second_run = build_backup_run(self.ctx, options, self._store, backup_run.signing_keys)
+        try:
+            return self._back_up_and_sync_if_needed(second_run, self._check_preconditions(second_run))
+        except Refused as error:
+            if error.reason == "data_damaged":
+                error.hint = LASTING_DAMAGE_HINT
+            error.partial_result["changed"] = True
+            raise
+
+    def _back_up_and_sync_if_needed(self, first_run: BackupRun, first_member: Member | None) -> Object:
         ctx, options = self.ctx, first_run.options
 
         def attempt(disk_sync_seconds: int) -> Object:

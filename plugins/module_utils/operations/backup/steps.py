@@ -173,14 +173,18 @@ class BackupRun:
         )
 
     @contextlib.contextmanager
-    def with_abort_check(self, check: t.Callable[[], object]) -> t.Iterator[None]:
+    def with_abort_check(self, check: t.Callable[[], object], is_urgent: bool = False) -> t.Iterator[None]:
         """Call ``check`` repeatedly while a Job runs inside this context, and abort the Job if it raises.
 
         For example, ``check`` may raise because the snapshot being read was deleted, or because a stopped
         member must restart.
+
+        :param is_urgent: a member is stopped, so a Job that cannot work must fail soon.
         """
         original_runner = self.runner
-        self.runner = replace(original_runner, waiter=self.waiter.with_abort_check(check))
+        self.runner = replace(
+            original_runner, waiter=self.waiter.with_abort_check(check), is_urgent=is_urgent
+        )
         try:
             yield
         finally:
@@ -198,7 +202,8 @@ class BackupRun:
         """
         start = time.monotonic()
         affinity = {**self.affinity, **(source.affinity or {})}
-        location, files = self.method.store_copy(self.runner, self.ref, source._replace(affinity=affinity))
+        source = source._replace(affinity=affinity, reads_all=bool(self.options.repaired_damage))
+        location, files = self.method.store_copy(self.runner, self.ref, source)
         if self.method.STORES_SEPARATE_COPY:
             self.step_seconds[self.options.method] = round(time.monotonic() - start, 1)
         if refusal := plan.check_source_volume_size(files, previous_bytes, self.options):

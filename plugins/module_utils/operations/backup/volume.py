@@ -56,6 +56,7 @@ class VolumeCopy:
     files: tuple[HashedFile, ...] = ()
     raft_state: dict[str, OpenedGroup] | None = None  # None if no server has opened the copy
     unusable_reason: str = ""  # why a restore must not use the copy
+    failure_hint: str = ""  # of the error that kept the copy from being stored
     _files_before: tuple[HashedFile, ...] = ()  # of a live copy: what the volume had before restic started
     _snapshot_name: str = ""
     _snapshot_requested_at: float = 0.0
@@ -203,7 +204,8 @@ class VolumeCopy:
 
         try:
             run.scaler.stop_last_member(require_statefulset(run.kube, run.store.namespace, run.store.name))
-            with run.with_abort_check(run.stopped_member_lag_monitor.abort_if_member_lags_too_far):
+            check_lag = run.stopped_member_lag_monitor.abort_if_member_lags_too_far
+            with run.with_abort_check(check_lag, is_urgent=True):
                 self._store_unused_pvc()
         finally:
             run.scaler.restart_stopped_member()

@@ -168,7 +168,7 @@ def add_random_data(cluster: Cluster, mib: int) -> None:
         shutil.chown(file, 1000, 1000)
 
 
-def list_running_job_pods(cluster: Cluster, job_suffix: str) -> list[str]:
+def list_running_job_pods(cluster: Cluster, job_suffix: str | tuple[str, ...]) -> list[str]:
     """Return the pods in which restic runs, of the Jobs whose names end with ``job_suffix``."""
     pods = [
         pod

@@ -158,17 +158,38 @@ def build_terminating_pod(*conditions: str) -> Object:
     return pod
 
 
-def test_deleted_mover_pod_is_reported_as_killed_despite_its_exit_code(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    assert run_until_failure(lambda _second: build_terminating_pod(), monkeypatch)[0].reason == "mover_killed"
-
-
-def test_job_runner_uses_the_result_of_the_next_pod_after_an_eviction(
-    monkeypatch: pytest.MonkeyPatch,
+@pytest.mark.parametrize("conditions", [(), ("DisruptionTarget",)], ids=["deleted", "evicted"])
+def test_job_runner_uses_the_result_of_the_next_pod_if_restic_exits_with_1_in_a_terminating_pod(
+    conditions: tuple[str, ...], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     wrong_password = build_pod("Failed", terminated={"exitCode": 12, "reason": "Error"})
     error, seconds, _lines = run_until_failure(
-        lambda s: build_terminating_pod("DisruptionTarget") if s < 3 else wrong_password, monkeypatch
+        lambda s: build_terminating_pod(*conditions) if s < 3 else wrong_password, monkeypatch
     )
     assert (error.reason, seconds) == ("repository_password", 3)
+
+
+NO_CLASS = ("FailedBinding", "no persistent volumes available for this claim and no storage class is set")
+ASKED, STARTED = ("ExternalProvisioning", "Waiting for a volume"), ("Provisioning", "is provisioning")
+POOL_FULL = ("ProvisioningFailed", "rpc error: code = ResourceExhausted desc = the pool is full")
+
+
+@pytest.mark.parametrize(
+    ("events", "has_known_provisioner", "cause"),
+    [
+        ([], False, ""),
+        ([("WaitForPodScheduled", "waiting for a node")], False, ""),
+        ([NO_CLASS], True, "FailedBinding"),
+        ([ASKED], False, "ExternalProvisioning"),
+        ([ASKED], True, ""),
+        ([NO_CLASS, STARTED, ASKED], False, ""),
+        ([STARTED, POOL_FULL, ASKED], True, "ProvisioningFailed"),
+        ([POOL_FULL, STARTED], True, ""),
+        ([STARTED, ("ProvisioningFailed", "rpc error: code = DeadlineExceeded")], True, ""),
+    ],
+)
+def test_pvc_counts_as_unbindable_only_if_no_provisioner_works_on_it(
+    events, has_known_provisioner, cause
+) -> None:
+    text = pending_pods.explain_unbindable_pvc(build_pod("Pending", *events)["events"], has_known_provisioner)
+    assert text.partition(":")[0] == cause

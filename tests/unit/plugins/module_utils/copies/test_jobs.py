@@ -228,7 +228,7 @@ def test_pod_failure_policy_fails_the_job_on_permanent_errors_and_ignores_evicti
     assert final["action"] == "FailJob" and final["onExitCodes"] == {
         "containerName": "restic",
         "operator": "In",
-        "values": [1, 2, 3, 10, 12],
+        "values": [2, 3, 10, 12],  # restic exits with 1 in a deleted pod too
     }
     assert evicted["action"] == "Ignore" and evicted["onPodConditions"] == [
         {"type": "DisruptionTarget", "status": "True"}
@@ -290,6 +290,12 @@ def test_repository_url_with_credentials_is_rejected_without_showing_the_credent
 )
 def test_repository_url_without_credentials_is_accepted_unchanged(repository: str) -> None:
     assert jobs.validate_repository(repository) == repository
+
+
+@pytest.mark.parametrize("repository", ["pvc:repository/a\nb", "s3:https://host/bucket\n"])
+def test_repository_with_a_line_break_is_rejected(repository: str) -> None:
+    with pytest.raises(BadInput, match=r"option repository: "):
+        jobs.validate_repository(repository)
 
 
 PEM = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"

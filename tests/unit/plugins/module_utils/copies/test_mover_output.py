@@ -128,6 +128,24 @@ FAILURES: list[tuple[str, int, str, str, str]] = [
         "data_damaged",
         "ciphertext verification failed",
     ),
+    *(
+        (
+            f"a pack is truncated: {text}",
+            1,
+            build_error_line(f"ReadFull(<data/80>): {text}"),
+            "data_damaged",
+            text,
+        )
+        for text in ("InvalidRange", "restic-file-too-short", "file is too short")
+    ),
+    ("a repair has removed the data", 1, build_error_line("Unknown blob 80"), "data_damaged", "Unknown blob"),
+    (
+        "the parent of a backup is damaged",
+        3,
+        build_error_line("tree 80 could not be loaded; the repository could be damaged: EOF"),
+        "data_damaged",
+        "tree 80",
+    ),
     ("a pack is gone", 1, MISSING_PACK, "data_damaged", "ReadFull"),
     (
         "the pack of a folder is gone",

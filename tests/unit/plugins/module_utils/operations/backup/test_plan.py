@@ -352,6 +352,16 @@ def test_backup_is_refused_while_members_are_not_on_the_update_revision() -> Non
     assert [r.reason for r in errors] == ["revisions_differ"] and "0, 1, 2" in str(errors[0])
 
 
+@pytest.mark.parametrize("down_id", [2, 3])
+def test_refusal_of_a_cold_backup_names_the_member_that_is_down(down_id: int) -> None:
+    state = build_cluster_state(**{f"m{down_id}": None})
+    refusal = plan.choose_source_member(
+        state, evaluation.evaluate_health(state, LIMITS), LIMITS, COLD_OPTIONS
+    )
+    assert not isinstance(refusal, Member) and f"Member {down_id - 1} is not" in refusal.message
+    assert "pc_ordinal" not in refusal.format_hint()
+
+
 def test_cold_backup_stops_the_highest_ordinal_even_if_that_member_is_the_leader() -> None:
     state = build_cluster_observation(
         build_observed_member(i, {"g": build_raft_group_view(i, 3)}) for i in (1, 2, 3)
