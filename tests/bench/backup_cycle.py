@@ -78,7 +78,7 @@ def _time_verified_backup(cluster: Cluster, **variables: t.Any) -> tuple[float, 
 
 
 def measure_restic_cycle(namespace: str, rounds: int) -> t.Iterator[bool]:
-    """Let each release in turn deploy a cluster, back it up to S3, and restore it in place and after a loss."""
+    """Let each release in turn back up a new cluster to S3, and restore it in place and after a loss."""
     with contextlib.ExitStack() as stack:
         environments = stack.enter_context(_install_both_releases())
         key_file = create_key_file(pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory())))

@@ -283,7 +283,7 @@ def _warn_about_clock_skew(offset_seconds: float) -> list[Reason]:
 def _warn_about_repair(damage: str) -> list[Reason]:
     text = (
         "The repository had damaged or missing files, and was repaired. This backup does not depend on them,"
-        f" but earlier backups may: test those with the drill playbook. The first attempt showed this: {damage}"
+        f" but earlier backups may: test those with the drill playbook. The damage: {damage}"
     )
     return [Reason("data_damaged", text)] if damage else []
 

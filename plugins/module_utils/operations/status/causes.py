@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds the events that explain why a cluster is unhealthy or blocked, and that change what the user should do."""
+"""Finds the events that make a cluster unhealthy or block it, and that change what the user should do."""
 
 from __future__ import annotations
 
