@@ -14,6 +14,6 @@ bugfixes:
   - restore, drill - a truncated pack file is reported as ``data_damaged``, and the restore undoes itself.
   - backup, restore, drill - a restic pod that is deleted is replaced. Before, the run could fail with ``mover_killed``.
   - backup - fails after 30 seconds and names the PVC if no volume is being created for the repository's PVC. Before, it waited for 900 seconds.
-  - backup - a cold backup starts the stopped member again within a minute if the repository goes away. Before, the member stayed down for 900 seconds.
+  - backup - a cold backup starts the stopped member again after about a minute if the repository goes away. Before, the member stayed down for 900 seconds.
   - backup - the refusal of a cold backup names the member that is down.
   - backup - a line break in ``pc_backup_repository`` is rejected, and messages keep double backticks inside that path.

@@ -12,7 +12,7 @@ import typing as t
 from ..base.aliases import Object, Options
 from ..base.errors import BadInput, Refused
 from ..copies import jobs, mover_output, verification
-from ..copies.job_runner import JobRunner
+from ..copies.job_runner import SILENT_PROBE_SECONDS, JobRunner
 from ..copies.repository_access import check_repository_access
 from ..k8s.client import Kube
 from ..records.manifest import Manifest
@@ -26,9 +26,8 @@ from .restic_tags import DATA_TAG, ID_TAG_PREFIX, MANIFEST_TAG, build_series_tag
 
 STORES_SEPARATE_COPY, NEEDS_SECRET = True, True
 LOCATION_FIELDS: tuple[str, ...] = ("repository", "snapshot")
-# Timeout for the repository check before copying. restic itself would retry for 15 minutes.
-REPOSITORY_TIMEOUT_SECONDS = 40.0
-LIVE_LOCK_SECONDS = 45  # how long to wait for another program's lock
+PROBE_RETRY_SECONDS = 35  # for the repository check before copying. restic itself would retry for 15 minutes
+LIVE_LOCK_SECONDS = 45  # how long to wait for another program's lock; less than SILENT_PROBE_SECONDS
 
 
 def validate_params(params: Options) -> None:
@@ -80,7 +79,9 @@ def _probe_repository(runner: JobRunner, job_name: str, lock_seconds: int = 0) -
     """
     task = jobs.limit_wait_for_lock(jobs.build_restic_task(job_name, "cat", "config"), lock_seconds)
     try:
-        result = runner.run(task, timeout_seconds=REPOSITORY_TIMEOUT_SECONDS + lock_seconds)
+        result = runner.run(
+            task._replace(retry_seconds=PROBE_RETRY_SECONDS), timeout_seconds=SILENT_PROBE_SECONDS
+        )
     except Refused as exc:
         return mover_output.MoverFailure(exc.reason, str(exc))
     if result.exit_code == 0:

@@ -51,9 +51,11 @@ CREDENTIAL_ERROR_CODES = ("repository_forbidden", "repository_password")
 MOUNT_REJECTED_PATTERN = re.compile(r"FailedMount: .*rpc error")  # the CSI driver's answer
 SECOND_MOUNT_SECONDS = 20.0
 UNBOUND_PVC_SECONDS = 30.0  # after this long, a PVC for which no volume is being created ends the Job
+# How long a test of the repository may log nothing. On a busy node, restic needs long to derive its key.
+SILENT_PROBE_SECONDS = 60.0
 # While a member is stopped: how long restic may stall before a second pod tests the repository, how long that
-# test may take, and how long a pod may wait for a node.
-URGENT_STALL_SECONDS, URGENT_PROBE_SECONDS, URGENT_SCHEDULING_SECONDS = 12.0, 25.0, 40.0
+# test may retry an error, and how long a pod may wait for a node.
+URGENT_STALL_SECONDS, URGENT_RETRY_SECONDS, URGENT_SCHEDULING_SECONDS = 12, 20, 40
 # The kubelet sends this text, with status 200, in place of the log of a container that it has removed.
 KUBELET_LOG_ERROR = "unable to retrieve container logs"
 LOG_LOST_REASON = "the pod was deleted before its output was read"
@@ -354,7 +356,9 @@ class JobRunner:
         if not status.is_running and stalled_seconds > UNBOUND_PVC_SECONDS:
             self._raise_if_pvc_cannot_bind(task)
         error = mover_output.find_error_being_retried(status.log_tail)
-        cannot_succeed = not task.pvc and error is not None and get_rule(error.code).never_retry
+        cannot_succeed = error is not None and (
+            stalled_seconds > task.retry_seconds or (not task.pvc and get_rule(error.code).never_retry)
+        )
         if cannot_succeed or stalled_seconds > self._choose_stall_timeout(
             task, status, running_timeout_seconds
         ):
@@ -379,13 +383,13 @@ class JobRunner:
             return
         prober = replace(
             self,
-            waiter=replace(self.waiter, timeout_seconds=URGENT_PROBE_SECONDS),
+            waiter=replace(self.waiter, timeout_seconds=SILENT_PROBE_SECONDS),
             adopt_existing_job=True,
             is_urgent=False,
         )
         task = jobs.build_restic_task(shorten_job_name(f"{job_name}-test"), "cat", "config", "--no-lock")
         try:
-            prober.run_or_raise(task)
+            prober.run_or_raise(task._replace(retry_seconds=URGENT_RETRY_SECONDS))
         except PcError as error:  # any other error, such as a full quota, says nothing about the repository
             if error.reason.startswith("repository_"):
                 text = f"The repository stopped working during Job {job_name}, so the copy was ended. {error}"

@@ -99,6 +99,7 @@ class DataMoverTask(t.NamedTuple):
     working_dir: str = ""  # overrides the image's working directory, which is read-only
     deadline_seconds: int = DAY_SECONDS  # the Job's activeDeadlineSeconds
     fatal_exit_codes: tuple[int, ...] = FATAL_EXIT_CODES
+    retry_seconds: int = DAY_SECONDS  # how long restic may retry an error without progress
     # A task of the other program on the same PVC. It runs first, in an init container of this task's pod.
     first_step: DataMoverTask | None = None
     password_key: str = ""  # the key of the backup Secret that restic uses in place of RESTIC_PASSWORD

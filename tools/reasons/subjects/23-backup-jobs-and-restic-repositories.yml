@@ -68,7 +68,7 @@ codes:
   repository_unreachable:
     meaning: |
       The storage service does not answer, has no such bucket, or returns server errors. restic has retried for 15 minutes, or until ``pc_step_timeout``
-      expired. At the start of a backup, and while a cold backup has a member stopped, the limit is about 40 seconds.
+      expired. At the start of a backup, and while a cold backup has a member stopped, the limit is 35 to 75 seconds.
 
       *To confirm:* Connect to the address from a pod in the cluster's namespace, and check the status of the storage service.
     hint: >-
