@@ -13,9 +13,9 @@ from dataclasses import dataclass
 
 from ..base.errors import Refused
 from ..copies import jobs, mover_output
-from ..copies.job_runner import JobResult, JobRunner
+from ..copies.job_runner import SILENT_PROBE_SECONDS, JobResult, JobRunner
 from ..records.names import BackupRef
-from .restic import LIVE_LOCK_WAIT, LOCKED_EXIT_CODE, REPOSITORY_TIMEOUT_SECONDS
+from .restic import LIVE_LOCK_SECONDS
 from .restic_manifests import generate_read_only_job_prefix
 
 WRONG_PASSWORD_EXIT_CODE = 12
@@ -68,15 +68,15 @@ class RepositoryKeys:
             if error.reason != "repository_locked":
                 raise
         self._run(password_key, "unlock")  # removes only the locks that were not renewed for 30 minutes
-        return self._run(password_key, *args, *LIVE_LOCK_WAIT, accepted=accepted)
+        return self._run(password_key, *args, "--retry-lock", f"{LIVE_LOCK_SECONDS}s", accepted=accepted)
 
     def _run(self, password_key: str, *args: str, accepted: int = 0) -> JobResult:
         """Run restic, and raise Refused unless its exit code is 0 or ``accepted``."""
         task = jobs.build_restic_task(f"{generate_read_only_job_prefix(self.ref)}-key", *args)
         task = task._replace(
-            password_key=password_key, fatal_exit_codes=(*task.fatal_exit_codes, LOCKED_EXIT_CODE)
+            password_key=password_key, fatal_exit_codes=(*task.fatal_exit_codes, jobs.LOCKED_EXIT_CODE)
         )
-        result = self.runner.run(task, timeout_seconds=REPOSITORY_TIMEOUT_SECONDS)
+        result = self.runner.run(task, timeout_seconds=SILENT_PROBE_SECONDS)
         if result.exit_code not in (0, accepted):
             code, message = mover_output.classify_failure(task.program, result.exit_code, result.log)
             raise self.runner.build_job_failure_error(code, f"Job {task.name} failed: {message}")
