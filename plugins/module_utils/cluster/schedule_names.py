@@ -8,6 +8,7 @@ from .names import KEY_PREFIX
 
 CLUSTER_LABEL = f"{KEY_PREFIX}schedule-of"  # the StatefulSet's name
 NAMESPACE_LABEL = f"{KEY_PREFIX}schedule-namespace"  # the StatefulSet's namespace
+VERSION_ANNOTATION = f"{KEY_PREFIX}collection-version"  # on a CronJob: the release that its Jobs run
 CONTAINER = "ansible"  # runs the playbook in a scheduled Job
 JOB_VARIABLE = "_PC_SCHEDULED"  # an environment variable that only the scheduled Jobs have
 
