@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 
 from .sensor_log import Reading
 
-POWER_LOSS_SECONDS = 2
+POWER_LOSS_SECONDS = 0.2
 KEEPALIVE_SECONDS = 10  # of the devices
 UNNOTICED_SECONDS = 2  # until the agent has taken a crashed client's session offline
 TOPIC_TIMEOUT_SECONDS = 5  # how long the broker waits for the members to announce a new topic

@@ -35,9 +35,9 @@ EVIDENCE = Evidence(
         ("new", False, 174, 190, ""),
         ("new", True, 171, 172, ""),
         ("old", False, 171, 172, ""),
-        ("old", True, 198, 198.1, losses.POWER_LOSS),
+        ("old", True, 199.8, 199.9, losses.POWER_LOSS),
         ("old", True, 199.9, 200.1, losses.POWER_LOSS),
-        ("old", True, 197.8, 197.9, ""),
+        ("old", True, 199.6, 199.7, ""),
         ("old", True, 199.9, 230, ""),  # sent again, and acknowledged by the next broker
         ("old", True, 200.1, 200.2, ""),
         ("old", True, 320, 321, losses.RESTORE),
