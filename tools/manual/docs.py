@@ -37,6 +37,7 @@ SOURCES = (
     "roles",
     "playbooks",
     "tools/manual/docs.py",
+    "tools/manual/playbook_pages.py",
     "tools/manual/reference.py",
     "tools/options",
     "tools/reasons",
@@ -161,7 +162,7 @@ def prepare_sphinx_sources() -> None:
         re.sub(r"^    (\w+)_(module|role)$", r"    \1 (\2) <\1_\2>", index.read_text(), flags=re.MULTILINE)
     )
     (PAGES / "index.rst").write_text((CONFIG_FOLDER / "index.rst").read_text() + build_menu())
-    shutil.copytree(ROOT / "docs" / "permissions", PAGES / "permissions")
+    shutil.copytree(ROOT / "docs" / "site", PAGES / "site")
     shutil.copytree(ROOT / "docs" / "images", PAGES / "images")
     (BUILD / "ansible.inv").write_bytes(build_intersphinx_inventory())
 

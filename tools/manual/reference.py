@@ -3,7 +3,7 @@
 
 """Generate the reference documentation from the code, for `make docs`.
 
-This covers the tables in the roles' READMEs and the pages of playbooks, variables and options. The output is
+This covers the roles' READMEs and the pages of playbooks, variables and options. The output is
 committed, so that it can be read without a build. A unit test checks that it is up to date.
 """
 
@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 
 from tools.environment import COLLECTION, ROOT
 from tools.manual import admission_policy, roles
+from tools.manual.playbook_pages import PAGE_BY_PLAYBOOK, PLAYBOOKS_BY_HEADING, Playbook
 from tools.options.files import render_option_files
 from tools.options.role_options import (
     ROLES,
@@ -24,7 +25,6 @@ from tools.options.role_options import (
     read_argument_spec,
     read_module_options,
     read_role_defaults,
-    read_role_options,
 )
 from tools.options.table import OptionTable
 from tools.reasons.files import render_reason_files
@@ -32,64 +32,33 @@ from tools.release.version import VERSION_MODULE, render_version_module
 
 PAGES = ROOT / "docs/docsite/rst"
 PLAYBOOKS = sorted(path.stem for path in (ROOT / "playbooks").glob("*.yml"))
-VARIABLES_HEADING = "\n## Variables\n"
+# The sections of a role's README that are not generated: all that come before the table of variables.
+WRITTEN_SECTIONS = re.compile(r"^## .*?(?=^## Variables$)", re.MULTILINE | re.DOTALL)
 PLAYBOOK_BY_ROLE = dict.fromkeys(("preflight", "storage", "config", "statefulset"), "deploy")
 FORWARDED_VARIABLES = "schedule_variables"  # variables of other playbooks, which keep their meaning
 SHARED_PREFIX = "pc_shared_"  # marks the intermediate variables in names.yml
 VARIABLE = re.compile(r"(?<![\w.])pc_\w+")
 CODE_MARKUP = re.compile(r"\b[CV]\(([^)]*)\)")  # Ansible's markup for code and for values
-CELL_WIDTH = 150
+LINE_WIDTH = 150
 MAX_LISTED_EXCEPTIONS = 6  # a longer "all except" is harder to read than the list itself
-
-
-# Heading -> playbook -> what it changes in the cluster.
-PLAYBOOK_EFFECTS = {
-    "Deploy": {"deploy": "Yes. A changed pod template restarts the members one at a time."},
-    "Watch": {
-        "status": "No.",
-        "fleet": "No.",
-        "history": "No.",
-        "report": "No.",
-        "evidence": "No.",
-        "monitoring": "Creates monitoring objects. No member restarts.",
-    },
-    "Change": {
-        "upgrade": "Yes. Members restart one at a time.",
-        "rollback": "Yes. Members restart one at a time.",
-        "restart": "Yes. Members restart one at a time.",
-        "pause": "Only annotations on the StatefulSet.",
-        "scale": "Yes. Members join or leave.",
-        "expand": (
-            "Yes. A member restarts only if its file system cannot grow while mounted. The broker can"
-            " restart too, which disconnects all MQTT clients."
-        ),
-        "drain": "Yes. Members restart one at a time. Moving the broker disconnects all MQTT clients.",
-        "broker": "Yes. A restart of the broker disconnects all MQTT clients.",
-        "gather": "Yes. Writes stop during an election.",
-        "hibernate": "Yes. **The broker and all members stop.**",
-        "wake": "Yes. All members and the broker start.",
-        "destroy": "Yes. **The cluster is deleted.** You must confirm its name.",
-    },
-    "Back up and repair": {
-        "backup": (
-            "Stores a backup, and deletes old backups according to the retention rules. A member stops only"
-            " with the backup source ``cold``, which copies the volume of a stopped member."
-        ),
-        "drill": "Creates a test cluster and deletes it again. The members are not affected.",
-        "schedule": "Creates CronJobs and their accounts. No member restarts.",
-        "restore": (
-            "Yes. **The broker and all members stop, and data written after the backup is lost.** You must"
-            " confirm the cluster's name and the backup ID."
-        ),
-        "replace_member": "Yes. One member gets a new volume.",
-        "recover": "Yes. **Data can be lost.** You must confirm the cluster's name.",
-        "fence": "Yes. One member stops.",
-    },
-}
 # The other playbooks run the role of the same name, and take their description from it.
 DEPLOY_DESCRIPTION = "Create or update the StorageClass, configuration, Services and members"
 DEPLOY_ROLES = ("storage", "config", "statefulset", "preflight")
 
+README_HEADER = """<!--
+SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+SPDX-License-Identifier: GPL-3.0-or-later
+
+make reference writes the introduction and the variables from tools/options/table.yml.
+-->
+"""
+README_VARIABLES_INTRO = """## Variables
+
+If a role variable is not set, the role reads the playbook variable in the same row.
+
+| Variable | Playbook variable | Default | Meaning |
+|---|---|---|---|
+"""
 PAGE_HEADER = """..
   SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
   SPDX-License-Identifier: GPL-3.0-or-later
@@ -103,7 +72,7 @@ Variables
 =========
 
 This page lists every variable of the playbooks. Set them with ``-e``, in a file or in your inventory.
-:doc:`values` shows how to write durations, sizes and choices. In the tables, ``NAME`` is the value of
+:doc:`deploy` shows how to write durations, sizes and choices. In the tables, ``NAME`` is the value of
 ``pc_name``.
 
 """
@@ -120,10 +89,10 @@ Rules for all variables
   ``upgrade``. ``fleet`` uses the variables of ``status``, except ``pc_what_if``. ``schedule`` passes
   variables on to its ``backup``, ``drill`` and ``status`` Jobs.
 - The playbooks also read the environment variables of ``kubernetes.core``, such as ``K8S_AUTH_KUBECONFIG``,
-  ``K8S_AUTH_HOST`` and ``K8S_AUTH_API_KEY``. See :doc:`connection`.
+  ``K8S_AUTH_HOST`` and ``K8S_AUTH_API_KEY``. See :doc:`start`.
 - By default, the playbooks write their files below ``~/.local/state/robustmq-placement-center`` on the
   controller, the *state directory*. If ``$XDG_STATE_HOME`` is set, it replaces ``~/.local/state``.
-- The roles read these variables too. See :doc:`own_play`.
+- The roles read these variables too. See :doc:`automation`.
 """
 PLAYBOOKS_INTRO = """.. _ansible_collections.robustmq.placement_center.docsite.playbooks:
 
@@ -137,8 +106,9 @@ ROLES_AND_MODULES = """
 Roles and modules
 -----------------
 
-You can use the roles in :doc:`your own play <own_play>`. Each playbook runs the role of the same name, except
-``deploy``.
+You can use the roles in :doc:`your own play <automation>`. Each playbook runs the role of the same name,
+except ``deploy``. A role stores its outcome with ``set_stats`` as ``placement_center_PLAYBOOK``, which AWX
+shows as a job artifact.
 
 To set the connection of all modules once, use ``module_defaults`` for the group
 ``robustmq.placement_center.all``. The code in ``module_utils`` and ``plugin_utils`` is private.
@@ -158,7 +128,7 @@ or choices differ between modules. A name with a dot is a suboption. For an opti
 ``ansible-doc robustmq.placement_center.MODULE``, or open the module's page from :doc:`playbooks`.
 
 Every module that contacts a cluster also accepts the connection options of ``kubernetes.core``; see
-:doc:`connection`.
+:doc:`start`.
 
 """
 
@@ -192,35 +162,55 @@ def render_generated_files() -> dict[Path, str]:
 
 
 def render_readme(role: str) -> str:
-    """Return a role's README: the existing introduction, followed by a generated table of its variables."""
-    introduction = (ROOT / f"roles/{role}/README.md").read_text().partition(VARIABLES_HEADING)[0]
+    """Return a role's README: its description, the sections that the file has now, and its variables."""
+    written = WRITTEN_SECTIONS.findall((ROOT / f"roles/{role}/README.md").read_text())
+    return "".join([README_HEADER, render_role_introduction(role), *written, render_role_variables(role)])
+
+
+def render_role_introduction(role: str) -> str:
+    """Return the descriptions in a role's argument specification, and a link to the role's page."""
+    spec = read_argument_spec(role)
+    playbook = PLAYBOOK_BY_ROLE.get(role, role)
+    page = f"../../{PAGES.relative_to(ROOT)}/{PAGE_BY_PLAYBOOK[playbook]}.rst"
+    paragraphs = [
+        f"# {role}",
+        f"{spec['short_description']}.",
+        *map(convert_to_markdown, spec["description"]),
+        f"The playbook `{playbook}` uses this role. [The manual]({page}) has the procedure.",
+    ]
+    return "".join(f"{wrap_paragraph(paragraph)}\n\n" for paragraph in paragraphs)
+
+
+def render_role_variables(role: str) -> str:
+    """Return the section of a role's README that has one row for each variable."""
     role_defaults = read_role_defaults(role)
-    rows = "".join(
-        f"| `{name}` | {format_as_code(format_readme_default(role_defaults.get(name)), '`')}"
-        f" | {convert_to_markdown(format_description(option))} |\n"
-        for name, option in read_role_options(role).items()
-    )
-    return f"{introduction}{VARIABLES_HEADING}\n| variable | default | meaning |\n|---|---|---|\n{rows}"
+    text = README_VARIABLES_INTRO
+    for option_name, option in OptionTable().list_role_options(role).items():
+        name = f"{role}_{option_name}"
+        values = (name, option.get("variable", ""), format_readme_default(role_defaults.get(name)))
+        cells = [format_as_code(value, "`") for value in values]
+        text += f"| {' | '.join(cells)} | {convert_to_markdown(format_description(option))} |\n"
+    return text
 
 
 def render_playbooks_page() -> str:
     """Return the page that lists every playbook. The collection index lists the roles and plugins."""
     text = PAGE_HEADER + PLAYBOOKS_INTRO
-    for heading, effects in PLAYBOOK_EFFECTS.items():
-        rows = [build_playbook_row(playbook, effect) for playbook, effect in effects.items()]
+    for heading, playbooks in PLAYBOOKS_BY_HEADING.items():
+        rows = [build_playbook_row(name, playbook) for name, playbook in playbooks.items()]
         text += f"\n{heading}\n{'-' * len(heading)}\n\n"
         text += format_rst_table(("Playbook", "What it does", "Changes the cluster?"), rows)
     return text + ROLES_AND_MODULES
 
 
-def build_playbook_row(playbook: str, effect: str) -> tuple[str, ...]:
-    """Return a playbook's link, its description and what it changes."""
-    if playbook == "deploy":
+def build_playbook_row(name: str, playbook: Playbook) -> tuple[str, ...]:
+    """Return the link to a playbook's page, the playbook's description and what it changes."""
+    if name == "deploy":
         links = ", ".join(format_link(role, "role") for role in DEPLOY_ROLES)
         description = f"{DEPLOY_DESCRIPTION}.\n\nRoles: {links} (in check mode)"
     else:
-        description = f"{read_argument_spec(playbook)['short_description']}."
-    return f":doc:`{playbook} <{playbook}>`", description, effect
+        description = f"{read_argument_spec(name)['short_description']}."
+    return f":doc:`{name} <{playbook.page}>`", description, playbook.effect
 
 
 def format_link(name: str, kind: str) -> str:
@@ -368,14 +358,16 @@ def format_rst_table(
     lines.append("")
     for row in (header, *rows):
         for index, cell in enumerate(row):
-            text = "\n\n".join(
-                textwrap.fill(paragraph, CELL_WIDTH, break_long_words=False, break_on_hyphens=False)
-                for paragraph in cell.split("\n\n")
-            )
+            text = "\n\n".join(map(wrap_paragraph, cell.split("\n\n")))
             lines.append(
                 f"   {'*' if index == 0 else ' '} - {textwrap.indent(text, ' ' * 7).lstrip()}".rstrip()
             )
     return "\n".join(lines) + "\n"
+
+
+def wrap_paragraph(text: str) -> str:
+    """Break a paragraph into lines, only at its spaces."""
+    return textwrap.fill(text, LINE_WIDTH, break_long_words=False, break_on_hyphens=False)
 
 
 def format_description(option: Mapping[str, Any]) -> str:

@@ -71,7 +71,7 @@ variables:
             Without a known image, it is C(v0_4).
       page_description: >-
         The generation of the RobustMQ server: ``contract``, ``v0_1`` or ``v0_4``. ``auto`` reads it from the cluster, or from
-        the image name on a first deployment. See :doc:`profiles`.
+        the image name on a first deployment. See :doc:`layouts`.
     pc_replicas:
       roles: [config, preflight, recover, scale, statefulset]
       type: int
@@ -145,7 +145,7 @@ variables:
       page_description: >-
         The members' Kubernetes probes. Give the name of a preset: ``raft`` (checks raft and the volume; only ``v0_4``),
         ``tcp`` (no liveness probe), or ``basic``, ``tuned``, ``update``
-        or ``quick``, which differ in their timings (:doc:`profiles`). To adjust a preset, give a dictionary with the key ``preset``,
+        or ``quick``, which differ in their timings (:doc:`layouts`). To adjust a preset, give a dictionary with the key ``preset``,
         and with probe fields under ``readiness``, ``liveness`` or ``startup``.
       page_default: "``raft`` for a new ``v0_4`` cluster, otherwise ``tuned``; ``upgrade`` keeps the current probes"
     pc_on_failure:
@@ -164,21 +164,21 @@ variables:
 
   Connection and many clusters:
     pc_kubeconfig:
-      page_description: The kubeconfig of the Kubernetes cluster; see :doc:`connection`.
+      page_description: The kubeconfig of the Kubernetes cluster; see :doc:`start`.
       page_default: from the environment
     pc_context:
       page_description: The kubeconfig context to use. In an inventory of many clusters, set it for each host.
       page_default: the kubeconfig's current context
     pc_request_timeout:
-      page_description: Timeout for each API request, in seconds, including its retries; see :doc:`connection`.
+      page_description: Timeout for each API request, in seconds, including its retries; see :doc:`start`.
       page_default: "``5``"
     pc_hosts:
-      page_description: The inventory hosts to run on, as a host pattern. Each host is one cluster; see :doc:`fleet`.
+      page_description: The inventory hosts to run on, as a host pattern. Each host is one cluster; see :doc:`automation`.
       page_default: "``localhost``"
     pc_serial:
       page_description: >-
         How many clusters the playbook works on at a time (one *wave*), like Ansible's ``serial``. If the run on one cluster stops
-        or fails, no further wave starts. Set this variable with ``-e``, not in the inventory; see :doc:`fleet`.
+        or fails, no further wave starts. Set this variable with ``-e``, not in the inventory; see :doc:`automation`.
       page_default: "``100%``"
     pc_own_variables:
       page_description: Names of your own variables that start with ``pc_``. The playbooks reject any other unknown name.
@@ -283,15 +283,16 @@ variables:
           description: The Secret with the administrator credentials. The default is C(NAME-admin).
         - roles: [restore]
           description: >-
-            The Secret with the administrator credentials (profile C(v0_4)), which backups do not contain. The default is C(NAME-admin).
+            The Secret with the administrator credentials (profile C(v0_4)). The default is C(NAME-admin). A restic backup normally
+            contains the credentials, and a snapshot backup does not.
         - roles: [statefulset]
           description: >-
             The Secret with the administrator credentials (profile C(v0_4)). Empty means C(NAME-admin), which is created with random
             values if it does not exist.
       page_description: >-
         The Secret with the administrator credentials (profile ``v0_4``). ``deploy`` creates the default Secret with random values
-        if it does not exist. If the cluster's configuration has no credentials yet, setting this variable adds them. Backups do
-        not contain the Secret. See :doc:`admin`.
+        if it does not exist. If the cluster's configuration has no credentials yet, setting this variable adds them. A restic
+        backup normally contains the credentials, and a snapshot backup does not. See :doc:`security`.
       page_default: "``NAME-admin``"
     pc_config_versioned:
       roles: [config, statefulset]
@@ -1443,22 +1444,36 @@ roles:
     short_description: Back up the members' and the broker's volumes and verify the copies
     description:
       - >-
-        No member is stopped unless the source is C(cold). You can interrupt the role at any time; the next run removes the leftovers.
+        Copies the volume of one member that has caught up, and the managed broker's volume. The other members' volumes are copied too
+        if members may store topics, or if snapshots are lost with their node. Each copy is read back, and a server is started on it in
+        an isolated pod.
+      - No member is stopped unless the source is C(cold). The retention rules never delete the newest verified backup.
+      - You can interrupt the role at any time; the next run removes the leftovers. The result is in the variable C(backup_made).
   broker:
     short_description: Run one MQTT broker for a RobustMQ 0.4 cluster
     version_added: 0.3.0
     description:
-      - The broker gets the members' image, StorageClass, volume size and scheduling settings.
+      - The broker gets generated credentials, TLS, and the members' image, StorageClass and scheduling settings.
+      - If the role is interrupted, run it again to continue. The result is in the variable C(broker_result).
   config:
     short_description: Create the ConfigMaps with the server configuration
     description:
       - >-
-        Renders and validates the server's TOML file. Stores it in the ConfigMap NAME-config and in an immutable copy that the
-        members mount.
+        Renders the server's TOML file, and fails if the file has a key that the profile's server does not know. Stores the file in the
+        ConfigMap C(NAME-config). The members mount the immutable copy C(NAME-config-HASH), so that each StatefulSet revision keeps its
+        own configuration.
+      - >-
+        If the server needs a logging configuration, the role adds one that logs only to the console. If the play sets C(pc_image) or
+        C(statefulset_image), the role needs no C(config_profile).
   destroy:
     short_description: Delete a cluster and keep its data
     description:
-      - Deletes all objects of one cluster except its PVCs and volumes. You must confirm with the cluster's name.
+      - >-
+        You must confirm with the cluster's name. The PVCs and their volumes, the StorageClass, the namespace and the Secret
+        C(NAME-admin) are kept. A later deployment with the same size and StorageClass uses the same data again.
+      - >-
+        With C(destroy_claims), the PVCs are deleted too. This includes guarded PVCs, even in a Terminating namespace that is waiting
+        for them.
     options:
       wait_timeout:
         description: Seconds to wait until the pods are deleted.
@@ -1467,64 +1482,84 @@ roles:
     short_description: Move the members and the broker off some nodes, one at a time
     description:
       - >-
-        Members move to other nodes with the same health checks as in an update. The member that leads the most raft groups moves
-        last.
+        Members move to other nodes with the same health checks as in an update. The member that leads the most raft groups moves after
+        the others. A managed broker on those nodes moves last, which disconnects all MQTT clients.
+      - If a member has no other node to run on, the role fails before it changes anything. The nodes stay cordoned.
+      - >-
+        If the role is interrupted, run it again to continue. The result is in the variable C(drain_result). Its key C(free) lists the
+        nodes that no longer have a member.
   drill:
     short_description: Test a restore in a separate namespace
     description:
-      - The production cluster is not affected. You can interrupt the role at any time; the next run removes the leftovers.
+      - >-
+        Restores the newest usable backup into a test cluster, checks the members' records and the managed broker's messages, and
+        deletes the test cluster. The production cluster is not affected.
+      - You can interrupt the role at any time; the next run removes the leftovers. The result is in the variable C(drill_done).
   evidence:
     short_description: Collect a redacted support bundle
     description:
       - >-
-        Changes nothing in the cluster. Items that cannot be collected are listed, and the rest is still collected. The result
-        is in the variable evidence_archive. The outcome is in the custom statistic (an artifact in AWX) placement_center_evidence.
+        The bundle has the cluster's objects and events, the logs of the members and the managed broker, a health check, the revisions
+        and the operation records. Its C(manifest.json) lists the items that could not be collected.
+      - >-
+        The role never reads Secrets, and replaces values that look secret. A secret under a harmless name is not detected, so read a
+        bundle before you share it.
+      - >-
+        The role needs C(oc) or C(kubectl), and the Python package C(openshift-client). It changes nothing in the cluster. The result
+        is in the variable C(evidence_archive).
   expand:
     short_description: Expand the members' and the broker's PVCs online, one at a time
     description:
-      - No pod restarts if the CSI driver can expand mounted volumes. If the role is interrupted, run it again to continue.
+      - A pod restarts only if its file system cannot grow while mounted. A restart of the broker disconnects all MQTT clients.
+      - A volume claim template is immutable, so the role finally deletes the StatefulSet without its pods and creates it again.
+      - If the role is interrupted, run it again to continue. The result is in the variable C(expand_grown).
   fence:
     short_description: Stop one member so that you can inspect its volume
     description:
       - The other members keep serving. An inspection pod mounts the member's PVC read-only.
+      - If the role is interrupted, run it again to continue. The result is in the variable C(fence_result).
   fleet:
     version_added: 0.2.0
     short_description: Show the health of many clusters in one table
     description:
-      - Checks one cluster for each host of the play. Each host's C(pc_) variables mean the same as in the status playbook.
       - >-
-        Changes no cluster. The result is in the variable fleet_health. The outcome is in the custom statistic (an artifact in
-        AWX) placement_center_fleet.
+        Checks one cluster for each host of the play. Each host's C(pc_) variables mean the same as in the status playbook. For an
+        inventory of clusters, give the play a local connection, and set C(run_once) on the role.
+      - The role changes no cluster. The result is in the variable C(fleet_health).
   gather:
     short_description: Move all raft leaders to one member
     description:
       - A leader is stopped until the other members elect a new one. Its raft groups accept no writes during that time.
+      - If the role is interrupted, run it again to continue. The result is in the variable C(gather_result).
   hibernate:
     short_description: Back up a healthy cluster and stop its broker and all its members
     description:
-      - The backup role creates the backup, and its variables apply.
+      - The C(backup) role creates the backup, and its variables apply. The C(wake) role starts the members and the broker again.
+      - If the role is interrupted, run it again to continue. The result is in the variable C(hibernate_result).
   history:
     short_description: Show the revisions of a cluster and which revision each member runs
     description:
-      - >-
-        Changes nothing. The result is in the variable history_found. The outcome is in the custom statistic (an artifact in AWX)
-        placement_center_history.
+      - The role changes nothing. The result is in the variable C(history_found).
   monitoring:
     version_added: 0.2.0
     short_description: Set up Prometheus alerts, scraping and a Grafana dashboard
     description:
-      - >-
-        Restarts no member. The result is in the variable monitoring_plan, and in the custom statistic (an artifact in AWX) placement_center_monitoring.
+      - Creates objects for the Prometheus Operator, or plain files. No member restarts. The result is in the variable C(monitoring_plan).
   pause:
     short_description: Pause or resume the updates of a cluster
     description:
-      - Sets an annotation on the StatefulSet. An update that is running elsewhere finishes its current step and stops.
+      - >-
+        Sets an annotation on the StatefulSet, and changes no pod. An update that is running elsewhere finishes its current step and
+        stops. A new update stops immediately.
   preflight:
     short_description: Check a deployment without changing anything
     description:
       - >-
-        Plans all parts together in check mode. The parts are options of the module pc_apply. A part that you do not set is left
-        out. The plan is in the variable preflight_plan.
+        Plans the StorageClass, the configuration and the StatefulSet together, and sends every write to the API server as a dry run.
+        The parts are options of the module C(pc_apply).
+      - >-
+        A part that you do not set is left out, and must already exist if another part depends on it. The plan is in the variable
+        C(preflight_plan).
     options:
       storage:
         description: Options of the StorageClass.
@@ -1539,36 +1574,56 @@ roles:
     short_description: Recover a cluster from its remaining members and volumes
     description:
       - Unless you confirm with the cluster's name, the role only reports its plan and the data that would be lost.
+      - If the role is interrupted, run it again to continue. The result is in the variable C(recover_result).
   replace_member:
     short_description: Replace a member's lost volume while the other members keep serving
     description:
       - >-
-        Requires that one running member leads every raft group and that the other members form a majority. If the role is interrupted,
-        run it again to continue.
+        The member gets a copy of another member's volume. It gets an empty volume only if raft can still fill one, which needs an
+        unpurged log and one member that leads every raft group. The other members must form a majority.
+      - Until the replacement has finished, health checks report C(replacement_unfinished), and no update can start. The old volume is kept.
+      - >-
+        If the role is interrupted, run it again to continue. The result is in the variable C(replace_member_result), and also in
+        C(replace_member_replaced). Its key C(kept) has the command that deletes the old volume.
   report:
     short_description: Create an offline page and an image of past operations and backups
     description:
       - >-
-        Changes nothing in the cluster. If the backups cannot be read, the page gives the reason. The result is in the variable
-        report_made, and in the custom statistic (an artifact in AWX) placement_center_report.
+        The role needs the Python package C(drawsvg), and changes nothing in the cluster. If the backups cannot be read, the page gives
+        the reason. The result is in the variable C(report_made).
   restart:
     short_description: Restart the members one at a time, with health checks
     description:
-      - Uses the same health checks as an update. The member that leads the most raft groups restarts last.
+      - >-
+        Uses the same health checks as an update, and does not change the pod template. The member that leads the most raft groups
+        restarts last.
+      - >-
+        If the role is interrupted, run it again to continue. No member restarts twice. After a completed run, a new run restarts the
+        members again. The result is in the variable C(restart_result).
   restore:
     short_description: Restore a cluster from a backup and keep the old volumes
     description:
       - >-
-        Without both confirmations, the role only reports its plan and the data that would be lost. If the role is interrupted,
-        run it again to continue.
+        Fills and verifies new volumes before it stops the members. Missing objects are recreated from the backup, so the role also
+        restores into an empty namespace.
+      - Without both confirmations, the role only reports its plan and the data that would be lost.
+      - >-
+        If the role is interrupted, run it again to continue. The result is in the variable C(restore_result), and also in
+        C(restore_restored).
   rollback:
     short_description: Return all members to an earlier revision, with health checks
     description:
-      - The most recently updated member is rolled back first. A pod that is stuck on a broken revision is replaced.
+      - >-
+        The most recently updated member is rolled back first. A pod that is stuck on a broken revision is replaced. The result is in
+        the variable C(rollback_steps).
+      - >-
+        If the rollback fails, or stops for any reason except a pause, the role collects a support bundle. The failure message gives
+        the original error, followed by the path of the bundle.
   scale:
     short_description: Change the number of members, one member at a time
     description:
-      - The other members do not restart. The volume of a removed member is kept.
+      - The other members do not restart. The PVC of a removed member is deleted, and its volume is kept.
+      - If the role is interrupted, run it again to continue. The result is in the variable C(scale_result).
   schedule:
     version_added: 0.2.0
     short_description: Run backups, restore tests and health checks as CronJobs
@@ -1582,9 +1637,11 @@ roles:
     short_description: Create the Services, PodDisruptionBudget, NetworkPolicy and StatefulSet
     description:
       - >-
-        Starts the members in order. Waits until each has joined raft and the cluster has stayed healthy for the stability window.
-        The configuration must already exist (role config) or be passed to this role. With no variables set, the StatefulSet matches
-        the reference manifest (the contract) field by field.
+        Starts the members in order. Waits until each has joined raft and the cluster has stayed healthy for
+        C(statefulset_stable_seconds). A changed pod template restarts the members one at a time.
+      - >-
+        The configuration (role C(config)) and the StorageClass (role C(storage)) must already exist, or be passed to this role. The
+        key C(broker) of the variable C(statefulset_applied) has the settings that your own broker needs.
     options:
       disruption_budget:
         description: Create a PodDisruptionBudget that allows at most one member to be evicted.
@@ -1604,13 +1661,15 @@ roles:
     short_description: Show the health of a cluster on one screen
     description:
       - >-
-        Changes nothing. The result is in the variable status_health. The outcome is in the custom statistic (an artifact in AWX)
-        placement_center_status.
+        The role changes nothing. Colours follow Ansible's settings, such as C(ANSIBLE_NOCOLOR). The result is in the variable
+        C(status_health).
   storage:
     short_description: Create the StorageClass for the members' volumes
     description:
       - >-
-        Creates the StorageClass unless it already matches. Immutable fields are compared, and the StorageClass is never replaced.
+        The default StorageClass of this role is C(ssd), for EBS gp3 volumes. It binds a volume only when a pod needs it, so that the
+        volume is created in the pod's zone.
+      - The role never replaces a StorageClass. If an existing StorageClass differs in immutable fields, the role fails with C(class_differs).
     options:
       expandable:
         description: Whether PVCs can be expanded.
@@ -1622,7 +1681,12 @@ roles:
   upgrade:
     short_description: Update the members one at a time, with health checks
     description:
-      - Changes only the settings that you pass. If the role is interrupted, run it again to continue.
+      - >-
+        Changes only the settings that you pass. If the role is interrupted, run it again to continue. The results are in the variables
+        C(upgrade_staged) and C(upgrade_steps).
+      - >-
+        If a step fails, or stops for any reason except a canary or a pause, the role collects a support bundle. The failure message
+        gives the original error, followed by the path of the bundle.
     options:
       member_settings:
         description: >-
@@ -1634,3 +1698,4 @@ roles:
     short_description: Start the members and the broker of a hibernated cluster
     description:
       - Clients are blocked until all members are running and their data has been compared.
+      - If the role is interrupted, run it again to continue. The result is in the variable C(wake_result).

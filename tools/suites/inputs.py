@@ -34,8 +34,7 @@ PATTERNS_BY_PART = {
     "package": (*SHIPPED, "tools/release/package.py"),
     "docs": (
         *SHIPPED,
-        "tools/manual/docs.py",
-        "tools/manual/docsite/*",
+        "tools/manual/*",
         "tools/options/*",
         "tools/reasons/*",
     ),

@@ -7,7 +7,12 @@ argument_specs:
     short_description: Back up the members' and the broker's volumes and verify the copies
     description:
       - >-
-        No member is stopped unless the source is C(cold). You can interrupt the role at any time; the next run removes the leftovers.
+        Copies the volume of one member that has caught up, and the managed broker's volume. The other members' volumes are copied
+        too if members may store topics, or if snapshots are lost with their node. Each copy is read back, and a server is started
+        on it in an isolated pod.
+      - No member is stopped unless the source is C(cold). The retention rules never delete the newest verified backup.
+      - >-
+        You can interrupt the role at any time; the next run removes the leftovers. The result is in the variable C(backup_made).
     options:
       backup_namespace:
         description: Namespace of the cluster.

@@ -7,7 +7,8 @@ argument_specs:
     short_description: Run one MQTT broker for a RobustMQ 0.4 cluster
     version_added: 0.3.0
     description:
-      - The broker gets the members' image, StorageClass, volume size and scheduling settings.
+      - The broker gets generated credentials, TLS, and the members' image, StorageClass and scheduling settings.
+      - If the role is interrupted, run it again to continue. The result is in the variable C(broker_result).
     options:
       broker_namespace:
         description: Namespace of the cluster.

@@ -7,8 +7,12 @@ argument_specs:
     short_description: Create the ConfigMaps with the server configuration
     description:
       - >-
-        Renders and validates the server's TOML file. Stores it in the ConfigMap NAME-config and in an immutable copy that the
-        members mount.
+        Renders the server's TOML file, and fails if the file has a key that the profile's server does not know. Stores the file
+        in the ConfigMap C(NAME-config). The members mount the immutable copy C(NAME-config-HASH), so that each StatefulSet revision
+        keeps its own configuration.
+      - >-
+        If the server needs a logging configuration, the role adds one that logs only to the console. If the play sets C(pc_image)
+        or C(statefulset_image), the role needs no C(config_profile).
     options:
       config_namespace:
         description: Namespace of the cluster. It is created if it does not exist.

@@ -6,7 +6,12 @@ argument_specs:
   main:
     short_description: Delete a cluster and keep its data
     description:
-      - Deletes all objects of one cluster except its PVCs and volumes. You must confirm with the cluster's name.
+      - >-
+        You must confirm with the cluster's name. The PVCs and their volumes, the StorageClass, the namespace and the Secret C(NAME-admin)
+        are kept. A later deployment with the same size and StorageClass uses the same data again.
+      - >-
+        With C(destroy_claims), the PVCs are deleted too. This includes guarded PVCs, even in a Terminating namespace that is waiting
+        for them.
     options:
       destroy_namespace:
         description: Namespace of the cluster.

@@ -8,7 +8,11 @@ argument_specs:
     description:
       - >-
         Members move to other nodes with the same health checks as in an update. The member that leads the most raft groups moves
-        last.
+        after the others. A managed broker on those nodes moves last, which disconnects all MQTT clients.
+      - If a member has no other node to run on, the role fails before it changes anything. The nodes stay cordoned.
+      - >-
+        If the role is interrupted, run it again to continue. The result is in the variable C(drain_result). Its key C(free) lists
+        the nodes that no longer have a member.
     options:
       drain_namespace:
         description: Namespace of the cluster.

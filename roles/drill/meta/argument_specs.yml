@@ -6,7 +6,10 @@ argument_specs:
   main:
     short_description: Test a restore in a separate namespace
     description:
-      - The production cluster is not affected. You can interrupt the role at any time; the next run removes the leftovers.
+      - >-
+        Restores the newest usable backup into a test cluster, checks the members' records and the managed broker's messages, and
+        deletes the test cluster. The production cluster is not affected.
+      - You can interrupt the role at any time; the next run removes the leftovers. The result is in the variable C(drill_done).
     options:
       drill_namespace:
         description: Namespace of the cluster.

@@ -7,8 +7,14 @@ argument_specs:
     short_description: Collect a redacted support bundle
     description:
       - >-
-        Changes nothing in the cluster. Items that cannot be collected are listed, and the rest is still collected. The result
-        is in the variable evidence_archive. The outcome is in the custom statistic (an artifact in AWX) placement_center_evidence.
+        The bundle has the cluster's objects and events, the logs of the members and the managed broker, a health check, the revisions
+        and the operation records. Its C(manifest.json) lists the items that could not be collected.
+      - >-
+        The role never reads Secrets, and replaces values that look secret. A secret under a harmless name is not detected, so
+        read a bundle before you share it.
+      - >-
+        The role needs C(oc) or C(kubectl), and the Python package C(openshift-client). It changes nothing in the cluster. The
+        result is in the variable C(evidence_archive).
     options:
       evidence_namespace:
         description: Namespace of the cluster.

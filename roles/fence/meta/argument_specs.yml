@@ -7,6 +7,7 @@ argument_specs:
     short_description: Stop one member so that you can inspect its volume
     description:
       - The other members keep serving. An inspection pod mounts the member's PVC read-only.
+      - If the role is interrupted, run it again to continue. The result is in the variable C(fence_result).
     options:
       fence_namespace:
         description: Namespace of the cluster.

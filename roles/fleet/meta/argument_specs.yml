@@ -7,10 +7,10 @@ argument_specs:
     version_added: 0.2.0
     short_description: Show the health of many clusters in one table
     description:
-      - Checks one cluster for each host of the play. Each host's C(pc_) variables mean the same as in the status playbook.
       - >-
-        Changes no cluster. The result is in the variable fleet_health. The outcome is in the custom statistic (an artifact in
-        AWX) placement_center_fleet.
+        Checks one cluster for each host of the play. Each host's C(pc_) variables mean the same as in the status playbook. For
+        an inventory of clusters, give the play a local connection, and set C(run_once) on the role.
+      - The role changes no cluster. The result is in the variable C(fleet_health).
     options:
       fleet_format:
         description: >-

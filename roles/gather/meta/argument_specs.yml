@@ -7,6 +7,7 @@ argument_specs:
     short_description: Move all raft leaders to one member
     description:
       - A leader is stopped until the other members elect a new one. Its raft groups accept no writes during that time.
+      - If the role is interrupted, run it again to continue. The result is in the variable C(gather_result).
     options:
       gather_namespace:
         description: Namespace of the cluster.

@@ -6,7 +6,9 @@ argument_specs:
   main:
     short_description: Back up a healthy cluster and stop its broker and all its members
     description:
-      - The backup role creates the backup, and its variables apply.
+      - >-
+        The C(backup) role creates the backup, and its variables apply. The C(wake) role starts the members and the broker again.
+      - If the role is interrupted, run it again to continue. The result is in the variable C(hibernate_result).
     options:
       hibernate_namespace:
         description: Namespace of the cluster.

@@ -6,9 +6,7 @@ argument_specs:
   main:
     short_description: Show the revisions of a cluster and which revision each member runs
     description:
-      - >-
-        Changes nothing. The result is in the variable history_found. The outcome is in the custom statistic (an artifact in AWX)
-        placement_center_history.
+      - The role changes nothing. The result is in the variable C(history_found).
     options:
       history_namespace:
         description: Namespace of the cluster.

@@ -8,7 +8,7 @@ argument_specs:
     short_description: Set up Prometheus alerts, scraping and a Grafana dashboard
     description:
       - >-
-        Restarts no member. The result is in the variable monitoring_plan, and in the custom statistic (an artifact in AWX) placement_center_monitoring.
+        Creates objects for the Prometheus Operator, or plain files. No member restarts. The result is in the variable C(monitoring_plan).
     options:
       monitoring_namespace:
         description: Namespace of the cluster.

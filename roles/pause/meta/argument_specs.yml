@@ -6,7 +6,9 @@ argument_specs:
   main:
     short_description: Pause or resume the updates of a cluster
     description:
-      - Sets an annotation on the StatefulSet. An update that is running elsewhere finishes its current step and stops.
+      - >-
+        Sets an annotation on the StatefulSet, and changes no pod. An update that is running elsewhere finishes its current step
+        and stops. A new update stops immediately.
     options:
       pause_namespace:
         description: Namespace of the cluster.

@@ -7,8 +7,11 @@ argument_specs:
     short_description: Check a deployment without changing anything
     description:
       - >-
-        Plans all parts together in check mode. The parts are options of the module pc_apply. A part that you do not set is left
-        out. The plan is in the variable preflight_plan.
+        Plans the StorageClass, the configuration and the StatefulSet together, and sends every write to the API server as a dry
+        run. The parts are options of the module C(pc_apply).
+      - >-
+        A part that you do not set is left out, and must already exist if another part depends on it. The plan is in the variable
+        C(preflight_plan).
     options:
       preflight_namespace:
         description: Namespace of the cluster.

@@ -7,6 +7,7 @@ argument_specs:
     short_description: Recover a cluster from its remaining members and volumes
     description:
       - Unless you confirm with the cluster's name, the role only reports its plan and the data that would be lost.
+      - If the role is interrupted, run it again to continue. The result is in the variable C(recover_result).
     options:
       recover_namespace:
         description: Namespace of the cluster.

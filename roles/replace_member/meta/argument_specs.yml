@@ -7,8 +7,14 @@ argument_specs:
     short_description: Replace a member's lost volume while the other members keep serving
     description:
       - >-
-        Requires that one running member leads every raft group and that the other members form a majority. If the role is interrupted,
-        run it again to continue.
+        The member gets a copy of another member's volume. It gets an empty volume only if raft can still fill one, which needs
+        an unpurged log and one member that leads every raft group. The other members must form a majority.
+      - >-
+        Until the replacement has finished, health checks report C(replacement_unfinished), and no update can start. The old volume
+        is kept.
+      - >-
+        If the role is interrupted, run it again to continue. The result is in the variable C(replace_member_result), and also
+        in C(replace_member_replaced). Its key C(kept) has the command that deletes the old volume.
     options:
       replace_member_namespace:
         description: Namespace of the cluster.

@@ -7,8 +7,8 @@ argument_specs:
     short_description: Create an offline page and an image of past operations and backups
     description:
       - >-
-        Changes nothing in the cluster. If the backups cannot be read, the page gives the reason. The result is in the variable
-        report_made, and in the custom statistic (an artifact in AWX) placement_center_report.
+        The role needs the Python package C(drawsvg), and changes nothing in the cluster. If the backups cannot be read, the page
+        gives the reason. The result is in the variable C(report_made).
     options:
       report_namespace:
         description: Namespace of the cluster.

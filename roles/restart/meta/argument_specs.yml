@@ -6,7 +6,12 @@ argument_specs:
   main:
     short_description: Restart the members one at a time, with health checks
     description:
-      - Uses the same health checks as an update. The member that leads the most raft groups restarts last.
+      - >-
+        Uses the same health checks as an update, and does not change the pod template. The member that leads the most raft groups
+        restarts last.
+      - >-
+        If the role is interrupted, run it again to continue. No member restarts twice. After a completed run, a new run restarts
+        the members again. The result is in the variable C(restart_result).
     options:
       restart_namespace:
         description: Namespace of the cluster.

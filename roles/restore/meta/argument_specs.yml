@@ -7,8 +7,11 @@ argument_specs:
     short_description: Restore a cluster from a backup and keep the old volumes
     description:
       - >-
-        Without both confirmations, the role only reports its plan and the data that would be lost. If the role is interrupted,
-        run it again to continue.
+        Fills and verifies new volumes before it stops the members. Missing objects are recreated from the backup, so the role
+        also restores into an empty namespace.
+      - Without both confirmations, the role only reports its plan and the data that would be lost.
+      - >-
+        If the role is interrupted, run it again to continue. The result is in the variable C(restore_result), and also in C(restore_restored).
     options:
       restore_namespace:
         description: Namespace of the cluster.
@@ -29,7 +32,8 @@ argument_specs:
         type: str
       restore_admin_secret:
         description: >-
-          The Secret with the administrator credentials (profile C(v0_4)), which backups do not contain. The default is C(NAME-admin).
+          The Secret with the administrator credentials (profile C(v0_4)). The default is C(NAME-admin). A restic backup normally
+          contains the credentials, and a snapshot backup does not.
         type: str
         default: ""
       restore_agent_image:

@@ -6,7 +6,12 @@ argument_specs:
   main:
     short_description: Return all members to an earlier revision, with health checks
     description:
-      - The most recently updated member is rolled back first. A pod that is stuck on a broken revision is replaced.
+      - >-
+        The most recently updated member is rolled back first. A pod that is stuck on a broken revision is replaced. The result
+        is in the variable C(rollback_steps).
+      - >-
+        If the rollback fails, or stops for any reason except a pause, the role collects a support bundle. The failure message
+        gives the original error, followed by the path of the bundle.
     options:
       rollback_namespace:
         description: Namespace of the cluster.

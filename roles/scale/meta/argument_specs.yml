@@ -6,7 +6,8 @@ argument_specs:
   main:
     short_description: Change the number of members, one member at a time
     description:
-      - The other members do not restart. The volume of a removed member is kept.
+      - The other members do not restart. The PVC of a removed member is deleted, and its volume is kept.
+      - If the role is interrupted, run it again to continue. The result is in the variable C(scale_result).
     options:
       scale_namespace:
         description: Namespace of the cluster.

@@ -7,9 +7,11 @@ argument_specs:
     short_description: Create the Services, PodDisruptionBudget, NetworkPolicy and StatefulSet
     description:
       - >-
-        Starts the members in order. Waits until each has joined raft and the cluster has stayed healthy for the stability window.
-        The configuration must already exist (role config) or be passed to this role. With no variables set, the StatefulSet matches
-        the reference manifest (the contract) field by field.
+        Starts the members in order. Waits until each has joined raft and the cluster has stayed healthy for C(statefulset_stable_seconds).
+        A changed pod template restarts the members one at a time.
+      - >-
+        The configuration (role C(config)) and the StorageClass (role C(storage)) must already exist, or be passed to this role.
+        The key C(broker) of the variable C(statefulset_applied) has the settings that your own broker needs.
     options:
       statefulset_namespace:
         description: Namespace of the cluster. It is created if it does not exist.

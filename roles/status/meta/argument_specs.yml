@@ -7,8 +7,8 @@ argument_specs:
     short_description: Show the health of a cluster on one screen
     description:
       - >-
-        Changes nothing. The result is in the variable status_health. The outcome is in the custom statistic (an artifact in AWX)
-        placement_center_status.
+        The role changes nothing. Colours follow Ansible's settings, such as C(ANSIBLE_NOCOLOR). The result is in the variable
+        C(status_health).
     options:
       status_namespace:
         description: Namespace of the cluster.

@@ -7,7 +7,10 @@ argument_specs:
     short_description: Create the StorageClass for the members' volumes
     description:
       - >-
-        Creates the StorageClass unless it already matches. Immutable fields are compared, and the StorageClass is never replaced.
+        The default StorageClass of this role is C(ssd), for EBS gp3 volumes. It binds a volume only when a pod needs it, so that
+        the volume is created in the pod's zone.
+      - >-
+        The role never replaces a StorageClass. If an existing StorageClass differs in immutable fields, the role fails with C(class_differs).
     options:
       storage_class:
         description: Name of the StorageClass.

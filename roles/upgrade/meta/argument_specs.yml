@@ -6,7 +6,12 @@ argument_specs:
   main:
     short_description: Update the members one at a time, with health checks
     description:
-      - Changes only the settings that you pass. If the role is interrupted, run it again to continue.
+      - >-
+        Changes only the settings that you pass. If the role is interrupted, run it again to continue. The results are in the variables
+        C(upgrade_staged) and C(upgrade_steps).
+      - >-
+        If a step fails, or stops for any reason except a canary or a pause, the role collects a support bundle. The failure message
+        gives the original error, followed by the path of the bundle.
     options:
       upgrade_namespace:
         description: Namespace of the cluster.

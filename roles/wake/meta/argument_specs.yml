@@ -7,6 +7,7 @@ argument_specs:
     short_description: Start the members and the broker of a hibernated cluster
     description:
       - Clients are blocked until all members are running and their data has been compared.
+      - If the role is interrupted, run it again to continue. The result is in the variable C(wake_result).
     options:
       wake_namespace:
         description: Namespace of the cluster.
