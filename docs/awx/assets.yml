@@ -11,7 +11,7 @@ shared:  # YAML anchors for the rest of the file; the client ignores this key
   image: &image registry.example.com/robustmq/placement-center-ee:build-1
   source: &source https://git.example.com/placement_center.git  # your copy of this repository; AWX must reach it
   revision: &revision main  # the commit or tag from which the image's collection was built; replace main, because a branch moves
-  cluster: &cluster |  # the variables of the inventory host localhost, which stands for your first cluster (see "Inventory variables" in awx.rst)
+  cluster: &cluster |  # the variables of the inventory host localhost, which stands for your first cluster (see automation.rst)
     pc_namespace: robustmq
     pc_name: placement-center
     ansible_connection: local
@@ -22,10 +22,10 @@ shared:  # YAML anchors for the rest of the file; the client ignores this key
     pc_drill_namespace: ""
     pc_evidence_dest: ""
     pc_report_dest: ""
-  # The notification template to use when a status, backup or drill job fails. Create it first (see awx.rst), then swap these two lines.
+  # The notification template to use when a status, backup or drill job fails. Create it first (see automation.rst), then swap these two lines.
   notifications: &notifications []
   # notifications: &notifications [{organization: *organization, name: placement-center failures, type: notification_template}]
-  # The type of the credential "placement-center cluster". For several Kubernetes clusters, swap these two lines (see awx.rst).
+  # The type of the credential "placement-center cluster". For several Kubernetes clusters, swap these two lines (see automation.rst).
   credential_type: &credential_type {name: OpenShift or Kubernetes API Bearer Token, kind: kubernetes, type: credential_type}
   # credential_type: &credential_type {name: placement-center kubeconfig, kind: cloud, type: credential_type}
 

@@ -7,107 +7,41 @@ sections:
     toctree:
       - start
       - tutorial
-      - production_checklist
-      - sizing
-      - supported_versions
-  - title: "Concepts"
-    toctree:
-      - architecture
-      - glossary
-      - message_placement
-      - unattended
-      - broker_volume
-      - gates
-      - client_probe
-      - content
-      - node_addresses
-      - member_services
-      - log_hold
-      - nodes
-      - network
-      - profiles
-      - backup_concepts
-  - title: "How-to: deploy"
-    toctree:
       - deploy
-      - own_play
-      - connection
-      - broker
-      - device_users
-      - sessions
-      - shared_subscriptions
-      - broker_changes
-      - listeners
-      - adopt
-      - admin
+      - sizing
       - platforms
-  - title: "How-to: watch"
+      - architecture
+  - title: "Connect devices"
+    toctree:
+      - broker
+      - devices
+      - security
+  - title: "Operate"
     toctree:
       - status
-      - fleet
-      - monitoring
-      - history
-      - report
-  - title: "How-to: change"
-    toctree:
+      - alerts
       - upgrade
-      - image_trial
-      - rollback
-      - restart
-      - pause
+      - nodes
       - scale
-      - expand
-      - drain
-      - gather
-      - hibernate
-      - wake
-      - destroy
-  - title: "How-to: back up and repair"
+      - automation
+  - title: "Back up and repair"
     toctree:
       - backup
-      - backup_repositories
-      - drill
-      - schedule
       - restore
       - move
-      - replace_member
-      - recover
-      - fence
-  - title: "How-to: automate"
-    toctree:
-      - awx
-      - gitops
-      - collection_upgrade
-  - title: "Older clusters and other layouts"
-    toctree:
-      - older_clusters
-      - message_shards
-      - write_limits
-      - own_broker
-      - other_profiles
-  - title: "Troubleshooting"
-    toctree:
-      - troubleshooting
+      - repair
       - disaster
-      - alerts
-      - evidence
-      - server_versions
+      - troubleshooting
   - title: "Reference"
     toctree:
       - playbooks
       - variables
-      - values
       - options
       - reason_codes
-      - permissions
-      - labels
-      - metrics
       - limits
-      - dependencies
-      - compatibility
+      - layouts
       - measurements
-  - title: "Development"
+      - labels
+  - title: "Contribute"
     toctree:
-      - testbed
-      - extending
-      - releasing
+      - development

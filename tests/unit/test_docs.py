@@ -21,6 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable
 
 from tests.support.documented import PAGES, ROOT, RST, find_playbook_commands
 from tools.manual import docs, reference
+from tools.manual.playbook_pages import PAGE_BY_PLAYBOOK
 from tools.options.role_options import read_argument_spec, read_module_options
 
 from .plugins.module_utils.cluster.test_evaluation import LIMITS, load_recorded_observation
@@ -30,21 +31,36 @@ KNOWN_VARIABLES = checking.find_known_variables(p.read_text() for p in (ROOT / "
 MODULES = {p.stem for p in (ROOT / "plugins/modules").glob("pc_*.py")}
 VARIABLES = {name for name in KNOWN_VARIABLES if not name.startswith(checking.INTERNAL_PREFIX)}
 GENERATED = reference.render_generated_files()
-RUNBOOKS = [RST / f"{name}.rst" for name in sorted(PLAYBOOKS)]
+WRITTEN_PAGES = sorted(set(RST.glob("*.rst")) - GENERATED.keys())
 SCREENS = [("screen-whole", "whole-leaders-split"), ("screen-leaderless", "leader-dead-3s")]
 
 
-def test_every_playbook_has_a_runbook_that_calls_it() -> None:
-    for page in RUNBOOKS:
-        called = {words[1].rpartition(".")[2] for words in find_playbook_commands(page.read_text())}
-        assert page.stem in called and "What can go wrong" in page.read_text(), page.name
+def test_the_manual_has_at_most_33000_written_words() -> None:
+    counts = {page.stem: len(page.read_text().split()) for page in WRITTEN_PAGES}
+    assert sum(counts.values()) <= 33_000, counts
+
+
+def test_readme_has_at_most_600_words() -> None:
+    assert len((ROOT / "README.md").read_text().split()) <= 600
+
+
+@pytest.mark.parametrize("playbook", sorted(PLAYBOOKS))
+def test_every_playbook_is_run_by_a_command_on_its_page(playbook: str) -> None:
+    commands = find_playbook_commands((RST / f"{PAGE_BY_PLAYBOOK[playbook]}.rst").read_text())
+    assert playbook in {words[1].rpartition(".")[2] for words in commands}
 
 
 def test_a_link_to_a_playbook_to_run_shows_its_name_and_not_the_page_title() -> None:
     link = f":doc:`(?:{'|'.join(PLAYBOOKS)})`"
     pattern = re.compile(rf"\b(?:run|use|with)\s+{link}|{link}\s+playbook", re.IGNORECASE)
     found = [(page.name, text) for page in RST.glob("*.rst") for text in pattern.findall(page.read_text())]
-    assert found == [], "write :doc:`NAME <NAME>`"
+    assert found == [], "write ``NAME``"
+
+
+@pytest.mark.parametrize("page", sorted(RST.glob("*.rst")), ids=lambda page: page.stem)
+def test_every_link_to_a_page_has_a_target(page: pathlib.Path) -> None:
+    targets = re.findall(r":doc:`(?:[^`<]*<)?(\w+)>?`", page.read_text())
+    assert [target for target in targets if not (RST / f"{target}.rst").exists()] == []
 
 
 def test_docs_menu_lists_every_page_once() -> None:
@@ -75,7 +91,7 @@ def test_the_variables_page_lists_every_variable_exactly_once() -> None:
 
 def test_the_playbooks_page_lists_every_playbook_exactly_once() -> None:
     text = (RST / "playbooks.rst").read_text()
-    assert sorted(re.findall(r"(?m)^   \* - :doc:`\w+ <(\w+)>`$", text)) == sorted(PLAYBOOKS)
+    assert sorted(re.findall(r"(?m)^   \* - :doc:`(\w+) <\w+>`$", text)) == sorted(PLAYBOOKS)
 
 
 def test_every_role_belongs_to_a_playbook_and_has_a_line_for_the_collection_index() -> None:
@@ -95,7 +111,8 @@ def test_every_plugin_has_a_line_for_the_collection_index() -> None:
 def test_the_labels_page_lists_exactly_the_keys_that_the_code_has() -> None:
     text = (RST / "labels.rst").read_text().partition("\nObject names\n")[0]
     # The code completes a key that ends in a dash, and the page shows that ending in capitals.
-    documented = set(re.findall(r"(?m)^   \* - ``([a-z-]+)[A-Z]*``$", text))
+    first_cells = " ".join(re.findall(r"(?m)^   \* - (``.*)$", text))
+    documented = set(re.findall(r"``([a-z-]+)[A-Z]*``", first_cells))
     source = "\n".join(path.read_text() for path in ROOT.glob("plugins/module_utils/**/*.py"))
     # The source spells a key in full, after a prefix in an f-string, or in a list of suffixes.
     spelled = re.findall(
@@ -157,26 +174,19 @@ def test_playbooks_that_run_in_waves_start_no_wave_after_a_failure() -> None:
     assert guard["ansible.builtin.meta"] == "end_play"
 
 
-def test_every_reason_code_in_a_runbook_is_on_the_reason_codes_page() -> None:
+def test_every_reason_code_that_a_page_explains_is_on_the_reason_codes_page() -> None:
     known = set(re.findall(r"^``([a-z_]+)``$", (RST / "reason_codes.rst").read_text(), re.MULTILINE))
-    for page in (*RUNBOOKS, RST / "troubleshooting.rst"):
-        lines = re.findall(r"^``[a-z_]+``(?:, ``[a-z_]+``)*$", page.read_text(), re.MULTILINE)
-        assert lines and {code for line in lines for code in re.findall(r"[a-z_]+", line)} <= known, page.name
+    text = "".join(page.read_text() for page in WRITTEN_PAGES)
+    terms = re.findall(r"^``[a-z_]+``(?:, ``[a-z_]+``)*$", text, re.MULTILINE)
+    explained = {code for term in terms for code in re.findall(r"[a-z_]+", term)} - VARIABLES - PLAYBOOKS
+    assert explained and explained <= known
 
 
-def test_permissions_page_includes_every_permissions_file_once() -> None:
-    shown = re.findall(
-        r"literalinclude:: \.\./\.\./permissions/([a-z_-]+)\.yml", (RST / "permissions.rst").read_text()
-    )
-    assert sorted(shown) == sorted(p.stem for p in (ROOT / "docs/permissions").glob("*.yml"))
-
-
-def test_the_permissions_page_shows_the_comment_that_explains_each_file() -> None:
-    page = (RST / "permissions.rst").read_text()
-    for path in (ROOT / "docs/permissions").glob("*.yml"):
-        assert f"/{path.name}\n   :language: yaml\n   :lines: 4-\n" in page, path.name
-        separator, explanation = path.read_text().splitlines()[2:4]
-        assert separator == "#" and explanation.startswith("# "), path.name
+@pytest.mark.parametrize("path", sorted(ROOT.glob("docs/permissions/*.yml")), ids=lambda path: path.name)
+def test_the_security_page_names_a_permissions_file_and_a_comment_explains_it(path: pathlib.Path) -> None:
+    assert re.search(rf"[`/]{path.name}``", (RST / "security.rst").read_text())
+    separator, explanation = path.read_text().splitlines()[2:4]
+    assert separator == "#" and explanation.startswith("# ")
 
 
 def load_realistic_observation(state: str) -> Observation:

@@ -4,7 +4,7 @@
 title: Raft leaders and quorum
 introduction: |
   The members run one or more raft groups. A group accepts writes only while it has a leader and a majority of its voters (a quorum). The
-  :doc:`status <status>` playbook shows the leaders and each member's role, term and lag. If the cluster accepts no writes, start with :doc:`disaster`.
+  ``status`` playbook shows the leaders and each member's role, term and lag. If the cluster accepts no writes, start with :doc:`disaster`.
 
   A member's *raft metrics* are its answer to the gRPC call ``ClusterStatus``. The collection reads them for you, and the message usually quotes the
   values that matter.
@@ -61,12 +61,12 @@ codes:
   leaders_apart:
     meaning: |
       Warning. All members are serving, but the raft groups have different leaders. This happens after a leader was down or unreachable for longer than
-      an election takes. ``status`` does not warn if all topics are :doc:`on the broker <message_placement>`.
+      an election takes. ``status`` does not warn if all topics are :doc:`on the broker <broker>`.
 
       RobustMQ adds or removes a member only while one member leads all groups. If a member lost its volume now, it could be replaced only with a copy
       of another member's volume (see ``join_blocked``).
 
-      See :doc:`gather`.
+      See :doc:`scale`.
 
       *To confirm:* The first line of ``status`` lists the leaders.
     hint: >-

@@ -89,7 +89,7 @@ codes:
   join_blocked:
     meaning: |
       A member must join or leave, but the raft groups have different leaders. RobustMQ changes the membership only while one member leads all groups.
-      See :doc:`gather`.
+      See :doc:`scale`.
 
       *To confirm:* The first line of ``status`` lists the leaders.
     hint: >-
@@ -112,7 +112,7 @@ codes:
       A member cannot be removed from a raft group that has fewer than three voters. The server rejects the removal, and the remaining group could not
       tolerate another failure.
 
-      The :doc:`gather <gather>` playbook, which moves all raft leaders to one member, also reports this code if it has no member to move them to, because
+      The ``gather`` playbook, which moves all raft leaders to one member, also reports this code if it has no member to move them to, because
       every member is either unhealthy or excluded from becoming the leader.
     hint: >-
       Bring the missing raft voters back into the cluster first.

@@ -74,7 +74,7 @@ codes:
       To find out why the container is not running, see the problem that is reported for the member's pod.
   undersized:
     meaning: |
-      A warning: a memory limit or a volume is :doc:`too small <sizing>`, or the members have :doc:`too few timer queues <server_versions>`.
+      A warning: a memory limit or a volume is :doc:`too small <sizing>`, or the members have :doc:`too few timer queues <limits>`.
     hint: >-
       Raise the memory limit in ``pc_resources`` or ``pc_broker_resources``, or the volume size in ``pc_storage_size`` or ``pc_broker_storage_size``. Timer
       queues are set in ``pc_config``. The warning has the line to add.

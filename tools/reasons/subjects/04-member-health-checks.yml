@@ -5,7 +5,7 @@ title: Member health checks
 introduction: |
   The collection queries each member through the API server's pod proxy. To query a member yourself, use ``kubectl port-forward`` and ``curl -m 5``. Some
   entries below mention the HTTP paths ``/health/ready`` and ``/health/alive`` on port 1227. The collection queries those paths only if the cluster uses the
-  server profile named ``contract`` (see :doc:`profiles`).
+  server profile named ``contract`` (see :doc:`layouts`).
 codes:
   starting:
     meaning: |
@@ -28,7 +28,7 @@ codes:
   proxy_blocked:
     meaning: |
       Members are Ready, but the API server's pod proxy gets no answer from them. The message names the NetworkPolicy that probably blocks the proxy. If
-      a port-forward reaches the members, this is only a warning. See :doc:`network`.
+      a port-forward reaches the members, this is only a warning. See :doc:`security`.
 
       *To confirm:* A request through ``kubectl port-forward`` gets an answer, although the proxy gets none.
     hint: >-
@@ -39,7 +39,7 @@ codes:
   policy_stale:
     meaning: |
       The API server has an address that it did not have when ``deploy`` wrote the members' NetworkPolicy. That happens regularly on EKS. If the members
-      still answer, this is only a warning. See :doc:`network`.
+      still answer, this is only a warning. See :doc:`security`.
 
       *To confirm:* Compare ``kubectl get endpointslices -n default`` with the ``ipBlock`` entries of the NetworkPolicy.
     hint: >-
@@ -52,7 +52,7 @@ codes:
     hint: >-
       Read the member's log. If you use a service mesh, check whether it enforces strict mTLS, which also causes closed connections.
     details: |
-      With Istio in ``STRICT`` mTLS mode, exclude the members' ports from the mesh (:doc:`network`).
+      With Istio in ``STRICT`` mTLS mode, exclude the members' ports from the mesh (:doc:`security`).
   garbled:
     meaning: |
       The member answered, but not in the format that the cluster's server profile expects.

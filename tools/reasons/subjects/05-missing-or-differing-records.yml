@@ -4,9 +4,9 @@
 title: Missing or differing records
 introduction: |
   *Records* are the metadata that raft replicates, such as topics and users. A member can have the leader's term, the leader's applied index and lag 0,
-  and still have the wrong records. The usual cause is a defect in RobustMQ's raft snapshots (see :doc:`server_versions`).
+  and still have the wrong records. The usual cause is a defect in RobustMQ's raft snapshots (see :doc:`limits`).
 
-  The collection therefore compares the members' records, and reports a difference only if a second reading confirms it (see :doc:`content`). To confirm
+  The collection therefore compares the members' records, and reports a difference only if a second reading confirms it (see :doc:`status`). To confirm
   a difference yourself, run ``status`` with ``-e pc_content=full`` twice, a few seconds apart.
 codes:
   content_missing:
@@ -46,7 +46,7 @@ codes:
 
       After 1,000 more entries are written, the member's raft metrics no longer show that it received a snapshot. If an operation notices the snapshot
       before then, the operation records the affected member on the StatefulSet. The code is then reported until the member has a new PVC.
-      Otherwise the code disappears, although the member is still missing records (see :doc:`content`).
+      Otherwise the code disappears, although the member is still missing records (see :doc:`status`).
 
       Until the member has applied 100 entries after the snapshot, it cannot restart: its process exits at startup, and logs an error that mentions
       ``purge_upto`` and ``snapshot_last_log_id``. A server cannot start on a copy of the volume from that time either, so verifying such a copy fails
@@ -71,4 +71,4 @@ codes:
       If you turned off the comparison of the members' records with ``pc_content``, unset that variable. Otherwise run the playbook again. If a member still
       cannot list its records, read that member's log.
     details: |
-      See also :doc:`write_limits`.
+      See also :doc:`layouts`.

@@ -48,14 +48,14 @@ codes:
       administrator's Secret, but only if the values in the original Secret have not changed.
   service_name_taken:
     meaning: |
-      An unrelated Service has the name of one of the :doc:`member Services <member_services>`.
+      An unrelated Service has the name of one of the :doc:`member Services <architecture>`.
     hint: >-
       Rename or delete the existing Service that has the name of a member's Service. To deploy without a Service for each member instead, set
       ``pc_member_services`` to false.
   service_missing:
     meaning: |
       One of the cluster's Services does not exist. Existing connections keep working, so the members can look healthy. After a member restarts, it can
-      no longer be found by its DNS name. The same applies if a member's DNS name does not resolve to its :doc:`own Service <member_services>`.
+      no longer be found by its DNS name. The same applies if a member's DNS name does not resolve to its :doc:`own Service <architecture>`.
 
       *To confirm:* Run ``kubectl get services``.
     hint: >-
@@ -76,14 +76,14 @@ codes:
   policies_unenforced:
     meaning: |
       A test pod that is not a client has connected to a port without authentication, or the members' NetworkPolicy is missing. The network plugin
-      enforces no NetworkPolicies, or another policy admits that pod (see :doc:`network`).
+      enforces no NetworkPolicies, or another policy admits that pod (see :doc:`security`).
 
       ``deploy`` and ``broker`` fail. They only warn if they have started stopped members or a stopped broker.
     hint: >-
       Turn on the enforcement of NetworkPolicies, and make sure that no other policy admits all pods to the members or the broker.
   policy_untested:
     meaning: |
-      It is not known whether the NetworkPolicy protects the ports without authentication (see :doc:`network`). For ``deploy`` and ``broker``, the test
+      It is not known whether the NetworkPolicy protects the ports without authentication (see :doc:`security`). For ``deploy`` and ``broker``, the test
       could not run, and the message says why. From ``status``, this is a warning that the current policies have not passed a test.
     hint: >-
       Run the ``deploy`` playbook, which tests the NetworkPolicy.

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 title: Nodes and drains
 introduction: |
-  For the procedures, see :doc:`drain` and :doc:`nodes`.
+  For the procedures, see :doc:`nodes`.
 codes:
   node_not_ready:
     meaning: |

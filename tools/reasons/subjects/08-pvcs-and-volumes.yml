@@ -7,7 +7,7 @@ introduction: |
 codes:
   claim_missing:
     meaning: |
-      A member's PersistentVolumeClaim (PVC) does not exist. If the member's volume is lost, see :doc:`replace_member`. During a member replacement, the
+      A member's PersistentVolumeClaim (PVC) does not exist. If the member's volume is lost, see :doc:`repair`. During a member replacement, the
       code can also mean that the PVC or PersistentVolume with the member's new data, copied from a healthy member, was deleted.
 
       ``deploy`` reports this code if an earlier cluster with the same name has left PVCs behind, but too many of its PVCs are missing or unbound. The
@@ -64,7 +64,7 @@ codes:
 
       Usually the PVC was deleted, and Kubernetes recreated it empty. On the profile ``v0_4``, the member then does not start (``volume_empty``). Without the
       volume guard, the member catches up and shows lag 0. However, on server versions whose raft snapshots do not contain all data (see
-      :doc:`server_versions`), the member is still missing older data.
+      :doc:`limits`), the member is still missing older data.
 
       ``replace_member``, ``restore`` and ``expand`` update the annotation themselves.
 

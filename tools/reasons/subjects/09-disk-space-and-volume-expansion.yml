@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 title: Disk space and volume expansion
 introduction: |
-  For the procedure, see :doc:`expand`.
+  For the procedure, see :doc:`scale`.
 codes:
   volume_full:
     meaning: |

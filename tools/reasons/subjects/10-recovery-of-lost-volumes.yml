@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 title: Recovery of lost volumes
 introduction: |
-  These codes come from the :doc:`recover <recover>` playbook. A *survivor* is a member whose volume still exists.
+  These codes come from the ``recover`` playbook. A *survivor* is a member whose volume still exists.
 codes:
   nothing_to_recover:
     meaning: |

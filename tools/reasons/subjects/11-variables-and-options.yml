@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 title: Variables and options
 introduction: |
-  The playbooks check their input before they change anything. :doc:`variables` lists all variables, and :doc:`values` describes the accepted formats.
+  The playbooks check their input before they change anything. :doc:`variables` lists all variables, and :doc:`deploy` describes the accepted formats.
 codes:
   bad_input:
     meaning: |
@@ -94,7 +94,7 @@ codes:
   missing_library:
     meaning: |
       A dependency is missing on the host that runs the task. It can be the collection ``kubernetes.core``, a Python package (``kubernetes``,
-      ``jmespath``, ``openshift-client``, ``drawsvg``) or, for the ``evidence`` playbook, ``oc`` or ``kubectl``. See :doc:`dependencies`.
+      ``jmespath``, ``openshift-client``, ``drawsvg``) or, for the ``evidence`` playbook, ``oc`` or ``kubectl``. See :doc:`start`.
 
       *To confirm:* Run ``ansible-galaxy collection list kubernetes.core``. For a package, run ``python -c 'import kubernetes'`` with the Python
       interpreter that the message names.

@@ -17,8 +17,8 @@ codes:
   config_invalid:
     meaning: |
       A value in the server configuration has the wrong type or cannot be written as TOML, or the members' ConfigMap does not contain valid TOML. The
-      code is also reported for a heartbeat timeout with which a restart could lose messages (see :doc:`node_addresses`), and for broker settings that
-      fail on the :doc:`trial server <broker_changes>`.
+      code is also reported for a heartbeat timeout with which a restart could lose messages (see :doc:`architecture`), and for broker settings that
+      fail on the :doc:`trial server <broker>`.
     hint: >-
       Correct the value as the message describes. Do not quote numbers and booleans, but do quote a string that looks like one.
   config_owned:
@@ -47,13 +47,13 @@ codes:
       ``broker`` playbook with ``pc_broker_action=remove``. It lists the topics that each broker stores, and asks you which brokers to unregister.
   share_groups_at_risk:
     meaning: |
-      A :doc:`shared subscription <shared_subscriptions>` is not assigned to the managed broker and gets no messages, or the broker is reserved for fewer
+      A :doc:`shared subscription <devices>` is not assigned to the managed broker and gets no messages, or the broker is reserved for fewer
       than 50 new ones.
     hint: >-
       Run the ``broker`` playbook while all members are healthy. The playbook assigns the shared subscriptions to the broker, which needs no restart.
   acl_ineffective:
     meaning: |
-      A stored MQTT access rule has no effect (:doc:`device_users`).
+      A stored MQTT access rule has no effect (:doc:`devices`).
     hint: >-
       Delete the rules with the broker's HTTP API, or replace them with Deny rules for an exact user and topic. Give devices that must not see each other's
       messages separate clusters.

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 title: Administrator credentials
 introduction: |
-  The server's administrator credentials are stored in a Secret (see :doc:`admin`). The playbooks check that Secret before they change the cluster.
+  The server's administrator credentials are stored in a Secret (see :doc:`security`). The playbooks check that Secret before they change the cluster.
 codes:
   admin_secret_missing:
     meaning: |

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 title: Kubernetes API access
 introduction: |
-  See :doc:`connection` and :doc:`permissions`.
+  See :doc:`start` and :doc:`security`.
 codes:
   unreachable:
     meaning: |

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 title: Timeouts, locks and interrupted runs
 introduction: |
-  An operation that changes the cluster first takes a lock, the Lease ``NAME-operation``. :doc:`gates` explains how operations wait and resume.
+  An operation that changes the cluster first takes a lock, the Lease ``NAME-operation``. :doc:`status` explains how operations wait and resume.
 codes:
   operation_running:
     meaning: |
@@ -66,7 +66,7 @@ codes:
 
       If that change happens during an update, the playbook keeps the StatefulSet controller from restarting the remaining members.
 
-      *To confirm:* Run ``kubectl get statefulset NAME -o yaml --show-managed-fields`` and the :doc:`history <history>` playbook.
+      *To confirm:* Run ``kubectl get statefulset NAME -o yaml --show-managed-fields`` and the ``history`` playbook.
     hint: >-
       Find out which user or tool changed the StatefulSet, and stop further changes. Then revert the change, or run the playbook again with the settings
       that you want. To undo an unfinished update, use ``robustmq.placement_center.rollback``.

@@ -112,7 +112,7 @@ codes:
   replicas_changed:
     meaning: |
       ``pc_replicas``, or the replica count of a StatefulSet that was scaled by hand, differs from the cluster's number of members. If the StatefulSet
-      is gone, that number comes from the remaining PVCs or pods. Members must join and leave raft one at a time, which only :doc:`scale <scale>` does.
+      is gone, that number comes from the remaining PVCs or pods. Members must join and leave raft one at a time, which only ``scale`` does.
       ``rollback`` reports this code if the StatefulSet revision that it would return to was written for a different number of members.
 
       *To confirm:* Run ``kubectl get statefulset,pvc``.
@@ -130,7 +130,7 @@ codes:
       Set ``pc_storage_size`` and ``pc_storage_class`` to the current values. To enlarge the volumes, run the ``expand`` playbook. Volumes cannot shrink.
   set_foreign:
     meaning: |
-      The StatefulSet was not created by this collection. The message lists what adopting it would add and change. See :doc:`adopt`.
+      The StatefulSet was not created by this collection. The message lists what adopting it would add and change. See :doc:`deploy`.
 
       *To confirm:* Run ``kubectl get statefulset NAME -o yaml --show-managed-fields``.
     hint: >-
@@ -154,7 +154,7 @@ codes:
   layout_outdated:
     meaning: |
       An earlier release of this collection deployed the cluster, or created the backup from which it was restored, and ``deploy`` has not
-      :doc:`converted <older_clusters>` the cluster yet. ``upgrade`` fails if it would change the pod template. From other playbooks, this is a warning.
+      converted the cluster yet. ``upgrade`` fails if it would change the pod template. From other playbooks, this is a warning.
 
       *To confirm:* The StatefulSet has no annotation ``placement-center.robustmq.io/layout``.
     hint: >-
@@ -184,7 +184,7 @@ codes:
   profile_differs:
     meaning: |
       ``pc_profile``, the StatefulSet's profile annotation and the container's command do not indicate the same server profile. The message lists each
-      value. Profiles differ in ports, raft IDs and files (see :doc:`profiles`), so no member was queried and nothing was changed.
+      value. Profiles differ in ports, raft IDs and files (see :doc:`layouts`), so no member was queried and nothing was changed.
 
       ``deploy`` also reports this code if the data on the existing PVCs was written by an image of a different server profile. In that case, set
       ``pc_image`` to the image that wrote the data. The message names that image.

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 title: Upgrade, rollback and restart
 introduction: |
-  For the procedures, see :doc:`upgrade`, :doc:`rollback` and :doc:`restart`.
+  For the procedures, see :doc:`upgrade`.
 codes:
   would_break_quorum:
     meaning: |
@@ -16,7 +16,7 @@ codes:
   log_window:
     meaning: |
       The write rate is too high to stop a member. The member would miss more entries than the raft log keeps, and this server's raft snapshots would
-      not bring them back (see :doc:`server_versions`). See :doc:`write_limits`.
+      not bring them back (see :doc:`limits` and :doc:`layouts`).
 
       If three copies of a volume are too old to catch up from, the replaced member stays stopped and the other members keep serving. A cold backup that has
       started is aborted while the stopped member can still catch up.
@@ -50,7 +50,7 @@ codes:
     hint: >-
       Keep the current version, or deploy a new cluster and move the clients there.
     details: |
-      For an unfinished upgrade or a restore, see :doc:`server_versions`.
+      For an unfinished upgrade or a restore, see :doc:`limits`.
   backup_too_old:
     meaning: |
       No usable backup is newer than ``pc_backup_max_age`` hours. This is an error in ``upgrade`` and a warning in ``status``.
@@ -60,7 +60,7 @@ codes:
       Run the ``backup`` playbook first, then run this playbook again.
   proof_too_old:
     meaning: |
-      No successful restore test (:doc:`drill`) is newer than ``pc_proof_max_age`` days. This is an error in ``upgrade`` and a warning in ``status``.
+      No successful restore test (:doc:`backup`) is newer than ``pc_proof_max_age`` days. This is an error in ``upgrade`` and a warning in ``status``.
 
       *To confirm:* See ``proven`` in the result of the ``pc_backup_info`` module.
     hint: >-
@@ -83,7 +83,7 @@ codes:
       member pulls it when it restarts, set ``pc_bring_image=false``.
   paused:
     meaning: |
-      Updates of this cluster are paused (see :doc:`pause`). If a member was restarting when the pause was requested, the playbook first waited for that
+      Updates of this cluster are paused (see :doc:`upgrade`). If a member was restarting when the pause was requested, the playbook first waited for that
       member to become healthy.
 
       *To confirm:* The StatefulSet has the annotation ``placement-center.robustmq.io/paused``.
@@ -99,8 +99,8 @@ codes:
       with the next member.
   clients_stalled:
     meaning: |
-      MQTT messages flowed before the first restart, and did not flow again within ``pc_step_timeout`` seconds (see :doc:`client_probe`). No further member
-      was restarted. After a rollback, this code is only a warning. The code also means that the broker did not start (see :doc:`broker_changes`).
+      MQTT messages flowed before the first restart, and did not flow again within ``pc_step_timeout`` seconds (see :doc:`status`). No further member
+      was restarted. After a rollback, this code is only a warning. The code also means that the broker did not start (see :doc:`broker`).
 
       *To confirm:* Publish a message through the broker, and check whether a subscriber receives it.
     hint: >-
@@ -108,7 +108,7 @@ codes:
       rollback does not need a working broker.
   clients_not_measured:
     meaning: |
-      A warning: the operation could not send MQTT test messages, or not to every member (see :doc:`client_probe`). The operation continued.
+      A warning: the operation could not send MQTT test messages, or not to every member (see :doc:`status`). The operation continued.
       ``status`` with ``pc_status_probe=true`` fails if it can send none.
 
       *To confirm:* The message names the cause.

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 title: Member replacement
 introduction: |
-  For the procedure, see :doc:`replace_member`. The *source* is the healthy member whose volume is copied for the replaced member.
+  For the procedure, see :doc:`repair`. The *source* is the healthy member whose volume is copied for the replaced member.
 codes:
   replacement_unfinished:
     meaning: |

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 title: Scaling, hibernation, fencing and leader moves
 introduction: |
-  For the procedures, see :doc:`scale`, :doc:`hibernate`, :doc:`wake`, :doc:`fence` and :doc:`gather`.
+  For the procedures, see :doc:`scale`. For ``fence``, see :doc:`repair`.
 codes:
   scale_unfinished:
     meaning: |
@@ -77,7 +77,7 @@ codes:
       ``robustmq.placement_center.replace_member`` playbook.
   writes_would_stop:
     meaning: |
-      To move all raft leaders to one member, the playbook forces elections by stopping one member at a time (:doc:`gather`). Too many members are
+      To move all raft leaders to one member, the playbook forces elections by stopping one member at a time (:doc:`scale`). Too many members are
       already down: with one more stopped, the rest are not a majority. So all writes would stop during each election.
 
       *To confirm:* ``status`` shows which members are down.

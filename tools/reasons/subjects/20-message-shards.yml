@@ -4,7 +4,7 @@
 title: Message shards
 introduction: |
   RobustMQ 0.4 stores messages in shards outside raft. A *good copy* of a shard is the copy on the shard's leader or on an in-sync follower. See
-  :doc:`message_shards`.
+  :doc:`layouts`.
 codes:
   messages_at_risk:
     meaning: |
@@ -29,13 +29,13 @@ codes:
       last-will messages or QoS 2 delivery state. A failover between replicas can also lose acknowledged messages.
   log_held:
     meaning: |
-      A warning on RobustMQ 0.4: the members are keeping their raft log for an absent or lagging member. See :doc:`log_hold`.
+      A warning on RobustMQ 0.4: the members are keeping their raft log for an absent or lagging member. See :doc:`architecture`.
     hint: >-
       Bring the absent or lagging member back soon. The other members are keeping the raft log entries that this member needs to catch up, but only until
       the log reaches a size limit. If all members are healthy and the log keeps growing, run the ``restart`` playbook.
   log_not_held:
     meaning: |
-      A warning on RobustMQ 0.4: the :doc:`log hold <log_hold>` is off, cannot run on the image, or is not seen to work while a member is absent.
+      A warning on RobustMQ 0.4: the :doc:`log hold <architecture>` is off, cannot run on the image, or is not seen to work while a member is absent.
     hint: >-
       Run the ``deploy`` playbook with ``pc_log_hold=true``, so that the cluster keeps the raft log entries that an absent member needs to catch up. This
       change restarts the members one at a time. The documentation page "Log hold" has the requirements and the cost.
@@ -52,7 +52,7 @@ codes:
       acknowledged messages than usual.
   messages_on_members:
     meaning: |
-      A warning on RobustMQ 0.4: members store MQTT topics, or can get new ones, so clients notice a member's outage. See :doc:`message_placement`.
+      A warning on RobustMQ 0.4: members store MQTT topics, or can get new ones, so clients notice a member's outage. See :doc:`broker`.
     hint: >-
       To keep new topics off the members, use RobustMQ 0.4.10 or 0.4.11 with the managed broker, and set ``pc_messages_on_broker`` to true. The
       documentation page "Messages on the broker" has the steps.
@@ -64,26 +64,26 @@ codes:
       the broker's volume. The count returns to 0 when the broker restarts.
   offsets_differ:
     meaning: |
-      A warning on RobustMQ 0.4: a member has missing or outdated consumer offsets, and no other damage. See :doc:`content`.
+      A warning on RobustMQ 0.4: a member has missing or outdated consumer offsets, and no other damage. See :doc:`status`.
     hint: >-
       No repair is needed. Within minutes, the broker saves the consumer offset (read position) of each connected MQTT subscriber again. Subscribers that
       are not connected may receive duplicate messages after a broker restarts.
   restart_stalls_clients:
     meaning: |
-      A warning on RobustMQ 0.4: brokers dial a dead address when a member restarts, which stalls MQTT clients. See :doc:`member_services`.
+      A warning on RobustMQ 0.4: brokers dial a dead address when a member restarts, which stalls MQTT clients. See :doc:`architecture`.
     hint: >-
       Run the ``deploy`` playbook with ``pc_member_services=true``, to give each member a Service with a fixed address. This restarts the members one at a
       time. Brokers need no change.
   restarts_unprotected:
     meaning: |
-      Warning. The probes or the broker's settings do not protect the cluster in a node upgrade or a crash (:doc:`unattended`). ``status`` does not warn if
+      Warning. The probes or the broker's settings do not protect the cluster in a node upgrade or a crash (:doc:`nodes`). ``status`` does not warn if
       you have chosen other probes than ``tuned`` or ``quick``.
     hint: >-
       Run the ``deploy`` playbook with ``pc_probes=raft``. It restarts the members one at a time, and then the managed broker.
   restart_unsafe:
     meaning: |
       Warning. With the members' current configuration, a restart can stop message delivery or lose messages. Either the members register
-      their pods' IP addresses, or the heartbeat timeout is on while a shard has one copy (:doc:`node_addresses`).
+      their pods' IP addresses, or the heartbeat timeout is on while a shard has one copy (:doc:`architecture`).
 
       *To confirm:* Look for ``broker_ip`` and ``heartbeat_timeout_ms`` in the members' ConfigMap.
     hint: >-

@@ -77,7 +77,7 @@ codes:
       A temporary server opened a volume's copy to verify it, but the copy is missing entries that were committed before it was taken, or has a
       different term or different voters. The message names the raft group.
 
-      Some server versions do not sync their raft log to disk (see :doc:`server_versions`). On those versions, if the first copy is incomplete, the
+      Some server versions do not sync their raft log to disk (see :doc:`limits`). On those versions, if the first copy is incomplete, the
       playbook waits and takes a second copy. It reports this code only if the second copy is incomplete too.
     hint: >-
       Run the playbook again to make a new copy. If that copy is also missing raft entries, do not rely on volume snapshots from this storage system.
@@ -90,7 +90,7 @@ codes:
       - The server could not be isolated. The message names the address through which it could have reached a member.
 
       In ``backup`` this is a warning: the files were read back and verified, but no server has opened them. The backup is usable, and is listed with
-      verification level 1 (``level: 1``) instead of 2; see :doc:`backup_concepts`. In ``replace_member`` and ``recover`` the code is an error.
+      verification level 1 (``level: 1``) instead of 2; see :doc:`backup`. In ``replace_member`` and ``recover`` the code is an error.
     hint: >-
       Verifying the copy needs a temporary server pod. Make sure that the cluster has capacity for one more member pod, or fix the cause that the message
       names.
@@ -109,7 +109,7 @@ codes:
       are in one of these places:
 
       - On the volume of a broker that the collection does not manage.
-      - On the managed broker's volume, if that could not be copied. Repair or remove the broker with the :doc:`broker <broker>` playbook.
+      - On the managed broker's volume, if that could not be copied. Repair or remove the broker with the ``broker`` playbook.
       - Only in memory.
       - On a member whose volume has no usable copy in the backup. If the backup contains only one volume, this applies to all other members.
 

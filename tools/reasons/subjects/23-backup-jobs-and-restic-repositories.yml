@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 title: Backup Jobs and restic repositories
 introduction: |
-  A *data mover* is a Kubernetes Job that runs restic or rclone to copy or verify files. See :doc:`backup_repositories`.
+  A *data mover* is a Kubernetes Job that runs restic or rclone to copy or verify files. See :doc:`backup`.
 codes:
   mover_stuck:
     meaning: |
@@ -97,7 +97,7 @@ codes:
   data_damaged:
     meaning: |
       The data that was read from the backup differs from the data that was stored. A file, or a pack or index of the restic repository, is damaged or
-      missing. As a warning of ``backup``, the code means that the playbook has :doc:`repaired the repository <backup_repositories>`.
+      missing. As a warning of ``backup``, the code means that the playbook has :doc:`repaired the repository <backup>`.
 
       *To confirm:* Run ``restic check --read-data``.
     hint: >-

@@ -16,7 +16,7 @@ codes:
       Run the ``backup`` playbook again to take a new backup.
   members_differed:
     meaning: |
-      The backup was taken while the members' records differed (:doc:`content`). It does not count as a usable backup, and ``latest`` skips it.
+      The backup was taken while the members' records differed (:doc:`status`). It does not count as a usable backup, and ``latest`` skips it.
 
       *To confirm:* See ``difference`` in ``manifest.json``.
     hint: >-
@@ -108,7 +108,7 @@ codes:
   earlier_backups_kept:
     meaning: |
       Warning. Some backups are probably from before the cluster was recreated or restored, so the retention rules do not delete them. See
-      :doc:`backup_concepts`.
+      :doc:`backup`.
     hint: >-
       Check whether the cluster is missing data. If so, restore a backup from before the cluster was recreated or restored. The retention rules do not
       delete those earlier backups. When you no longer need them, list their IDs in ``pc_delete_kept`` to delete them.

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 title: Restore tests
 introduction: |
-  The :doc:`drill <drill>` playbook tests a backup by restoring it into a temporary cluster.
+  The ``drill`` playbook tests a backup by restoring it into a temporary cluster.
 codes:
   drill_failed:
     meaning: |

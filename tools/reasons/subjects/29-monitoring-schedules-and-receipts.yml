@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 title: Monitoring, schedules and receipts
 introduction: |
-  See :doc:`monitoring`, :doc:`schedule` and :doc:`report`. A *receipt* is the record of one operation. A failure to write a receipt or an Event does
+  See :doc:`alerts`, :doc:`backup` and :doc:`status`. A *receipt* is the record of one operation. A failure to write a receipt or an Event does
   not affect the operation itself.
 codes:
   crd_missing:
@@ -32,7 +32,7 @@ codes:
       Check the CronJob's Events and that kube-controller-manager runs. ``robustmq.placement_center.schedule`` shows the next run times.
   schedule_failed:
     meaning: |
-      Warning. A CronJob from the :doc:`schedule <schedule>` playbook has a problem: its last Job failed, or its current Job cannot start. The message gives
+      Warning. A CronJob from the ``schedule`` playbook has a problem: its last Job failed, or its current Job cannot start. The message gives
       the cause.
 
       *To confirm:* Run ``kubectl logs job/JOB`` and ``kubectl describe job JOB``.
