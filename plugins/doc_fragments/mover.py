@@ -22,7 +22,8 @@ options:
         namespace. The repository is created if it does not exist.
       - The location must not contain credentials, because it is visible in a Job's spec. Write an C(@) in a
         directory name as C(%40).
-      - C(sftp:) and C(rclone:) repositories need a O(restic_image) of your own.
+      - C(sftp:) and C(rclone:) repositories need a O(restic_image) of your own. For C(rclone:), add rclone.
+        For C(sftp:), add an SSH key, known hosts and an account for the members' user ID.
     type: str
   secret:
     description:

@@ -11,9 +11,11 @@ short_description: Back up the members' volumes and verify the backup
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (!UNKNOWN)
 description:
-  - With O(profile=v0_4), members also store messages, so the module copies every member's volume, followers
-    first and raft leaders last. With the other profiles, it copies one member's volume, and a restore gives
-    that copy to every member. Writes are never paused.
+  - Copies the managed broker's volume and one member's volume, which a restore gives to every member. If
+    members may store topics, or if snapshots are lost with their node, the module copies every member's
+    volume, followers first and raft leaders last. Writes are never paused.
+  - Only the volume of the volumeClaimTemplate C(data) is copied. A volume can have about 20,000 files,
+    because their hashes pass through a pod's log, which a kubelet limits to 10 MiB by default.
   - The main copy comes from a voter that has applied every entry that was committed when the backup started.
     If a leader, a term or the set of voters changes while snapshots are being taken, the module deletes the
     snapshots and takes them again.

@@ -16,6 +16,11 @@ description:
   - The Jobs run the release of the collection that runs this module. They get it from immutable ConfigMaps,
     and check its hash.
   - A status schedule also gets a Pushgateway, unless C(pc_metrics_dest) in O(variables) is a URL.
+  - A CronJob never runs two Jobs at once. A missed backup or restore test starts up to one hour late, and a
+    missed health check up to five minutes. Each CronJob's ServiceAccount is C(NAME-schedule-PLAYBOOK).
+  - The Jobs meet the C(restricted) Pod Security Standard, and inherit the members' pull Secrets, tolerations
+    and node selector. They get no service mesh sidecar, which would keep a Job from finishing. Only a status
+    Job that pushes to your own Pushgateway requests a native sidecar.
   - Every change is checked with a server-side dry run before the first change is made.
 extends_documentation_fragment:
   - robustmq.placement_center.auth

@@ -63,6 +63,12 @@ def test_every_link_to_a_page_has_a_target(page: pathlib.Path) -> None:
     assert [target for target in targets if not (RST / f"{target}.rst").exists()] == []
 
 
+def test_every_documentation_file_that_a_message_or_comment_names_exists() -> None:
+    source = "\n".join(path.read_text() for path in ROOT.glob("plugins/**/*.py"))
+    named = set(re.findall(r"\bdocs/[\w/-]+\.(?:rst|md|yml)\b", source))
+    assert named and [name for name in named if not (ROOT / name).exists()] == []
+
+
 def test_docs_menu_lists_every_page_once() -> None:
     listed = re.findall(r"^   collection/docsite/(\w+)$", docs.build_menu(), re.MULTILINE)
     assert sorted(listed) == sorted(p.stem for p in RST.glob("*.rst"))

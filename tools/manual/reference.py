@@ -72,8 +72,8 @@ Variables
 =========
 
 This page lists every variable of the playbooks. Set them with ``-e``, in a file or in your inventory.
-:doc:`deploy` shows how to write durations, sizes and choices. In the tables, ``NAME`` is the value of
-``pc_name``.
+`How to write values`_ has the formats of durations, sizes and passwords. In the tables, ``NAME`` is the value
+of ``pc_name``.
 
 """
 VARIABLES_RULES = """
@@ -93,6 +93,39 @@ Rules for all variables
 - By default, the playbooks write their files below ``~/.local/state/robustmq-placement-center`` on the
   controller, the *state directory*. If ``$XDG_STATE_HOME`` is set, it replaces ``~/.local/state``.
 - The roles read these variables too. See :doc:`automation`.
+
+How to write values
+-------------------
+
+Another spelling of the same value restarts no member. The playbooks reject an ambiguous value before they
+change anything.
+
+Durations
+    Write ``90s``, ``5 minutes``, ``1h30m`` or ``1.5h``. The units are ``ms``, ``s``, ``m``, ``h``, ``d`` and
+    ``w``. A number without a unit means seconds, unless the variable's description names another unit. A
+    duration is never rounded, so ``pc_backup_max_age``, which is in hours, rejects ``90m``. Durations also
+    work in ``pc_probes``, ``pc_pre_stop``, ``pc_tolerations``, and keys of ``pc_config`` that end in ``_ms``
+    or ``_sec``.
+
+Sizes
+    ``20Gi`` and ``20GiB`` are in units of 1024, and ``20G`` is in units of 1000. ``20GB``, ``20g`` and
+    ``1,500Mi`` are ambiguous.
+
+Choices
+    Case and the separator between words do not matter, so ``v0.4`` selects the profile ``v0_4``.
+
+Numbers
+    Quote a number that has a leading zero, because YAML reads ``01000`` as the octal number 512.
+
+Passwords
+    Any variable can be an inline vault value (``!vault``). Ansible treats text with ``{{``, ``{%`` or ``{#``
+    as a template, also in a vault file. Write such a password as an inline vault value, or as
+    ``!unsafe "p4{#ss"``. Ansible's own error about invalid YAML can show a password, and a secret in
+    ``pc_env`` is readable in the pod template.
+
+Size limits
+    A value can have 2 MiB and 100 levels of nesting. ``pc_broker_users`` and ``pc_kubeconfig`` can have
+    32 MiB.
 """
 PLAYBOOKS_INTRO = """.. _ansible_collections.robustmq.placement_center.docsite.playbooks:
 

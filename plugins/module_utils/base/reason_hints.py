@@ -228,18 +228,15 @@ HINT_BY_CODE = {
     ),
     "content_missing": (
         "Nothing shows yet which members are wrong, so keep every volume as it is. Check whether the "
-        "records that differ should exist. The documentation page \"What the content checks compare\" has "
-        "the steps."
+        "records that differ should exist. The steps are in docs/docsite/rst/status.rst."
     ),
     "content_surplus": (
         "Nothing shows yet which members are wrong, so keep every volume as it is. Check whether the "
-        "records that differ should exist. The documentation page \"What the content checks compare\" has "
-        "the steps."
+        "records that differ should exist. The steps are in docs/docsite/rst/status.rst."
     ),
     "content_stale": (
         "Nothing shows yet which members are wrong, so keep every volume as it is. Check whether the "
-        "records that differ should exist. The documentation page \"What the content checks compare\" has "
-        "the steps."
+        "records that differ should exist. The steps are in docs/docsite/rst/status.rst."
     ),
     "filled_by_snapshot": (
         "Run the ``replace_member`` playbook with ``pc_ordinal=ORDINAL``, to give that member a copy of a"
@@ -773,9 +770,9 @@ HINT_BY_CODE = {
     ),
     "log_window": (
         "Reduce the write rate, for example by stopping the publishers, and run the playbook again. On "
-        "RobustMQ 0.4, two features help a restarted member catch up at a higher write rate. \"Member "
-        "Services\" give each member a fixed address. \"Log hold\" keeps the raft log while a member is "
-        "down. See the documentation pages with those titles."
+        "RobustMQ 0.4, two features help a restarted member catch up at a higher write rate. Member "
+        "Services give each member a fixed address. The log hold keeps the raft log while a member is "
+        "down. See docs/docsite/rst/architecture.rst."
     ),
     "version_unknown": (
         "Use an image tag that contains a version. If you know that the versions are compatible, set "
@@ -927,7 +924,7 @@ HINT_BY_CODE = {
     "log_not_held": (
         "Run the ``deploy`` playbook with ``pc_log_hold=true``, so that the cluster keeps the raft log "
         "entries that an absent member needs to catch up. This change restarts the members one at a time."
-        " The documentation page \"Log hold\" has the requirements and the cost."
+        " The requirements and the cost are in docs/docsite/rst/architecture.rst."
     ),
     "topic_unusable": (
         "Wait two minutes: the broker's pod repairs a topic that has had no shard for a minute. If the "
@@ -939,8 +936,7 @@ HINT_BY_CODE = {
     ),
     "messages_on_members": (
         "To keep new topics off the members, use RobustMQ 0.4.10 or 0.4.11 with the managed broker, and "
-        "set ``pc_messages_on_broker`` to true. The documentation page \"Messages on the broker\" has the "
-        "steps."
+        "set ``pc_messages_on_broker`` to true. The steps are in docs/docsite/rst/broker.rst."
     ),
     "broker_writes_failed": (
         "Writes fail while a member that stores topics is down, or while a volume is full. If the count "
@@ -964,8 +960,7 @@ HINT_BY_CODE = {
         "First set meta_runtime.heartbeat_timeout_ms to 1000000000000 in ``pc_config``. A timeout this "
         "long turns off failover, so a restarting member keeps the MQTT messages that it stores. Next, "
         "run the ``deploy`` playbook, which also makes the members register DNS names instead of pod IP "
-        "addresses. Then run the ``restart`` playbook. Finally, restart the brokers. See the "
-        "documentation page \"Node addresses\"."
+        "addresses. Then run the ``restart`` playbook. Finally, restart the brokers."
     ),
     "live_copy_refused": (
         "Set ``pc_backup_source`` to ``snapshot`` (copies a volume snapshot) or ``cold`` (stops a member "
@@ -1210,8 +1205,8 @@ HINT_BY_CODE = {
     ),
     "snapshots_on_nodes": (
         "Back up to a restic repository outside these nodes: run ``robustmq.placement_center.backup`` "
-        "with ``-e pc_backup_method=restic -e pc_backup_repository=s3:https://HOST/BUCKET``. The "
-        "documentation page \"Store backups in a restic repository\" shows the Secret that it needs."
+        "with ``-e pc_backup_method=restic -e pc_backup_repository=s3:https://HOST/BUCKET``. The page "
+        "docs/docsite/rst/backup.rst shows the Secret that it needs."
     ),
     "volume_foreign": (
         "Find out why this cluster refers to a volume or snapshot that is not its own. Search for the "

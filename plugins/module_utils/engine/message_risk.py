@@ -29,7 +29,7 @@ def check_members_to_stop(shards: t.Iterable[Shard], pod_by_id: t.Mapping[int, s
     text = (
         f"MQTT 3.1.1 clients can lose messages while a member that stores topics is down ({', '.join(pods)}),"
         " because the broker acknowledges a message even if the write fails. MQTT 5 clients get an error."
-        ' See the documentation page "Messages on the broker".'
+        " See docs/docsite/rst/broker.rst."
     )
     return [Reason("messages_on_members", text)] if pods else []
 
@@ -41,7 +41,7 @@ def check_new_topics_on_members(before: t.Iterable[Shard], after: t.Iterable[Sha
     text = (
         f"{len(topics)} new MQTT topic(s) were stored on a starting member instead of the broker:"
         f" {format_topics(topics)}. These topics work, but MQTT 3.1.1 clients can lose their messages while"
-        ' that member is down. The documentation page "Messages on the broker" says how to move them.'
+        " that member is down. To move the topics, see docs/docsite/rst/broker.rst."
     )
     return [Reason("messages_on_members", text)] if topics else []
 

@@ -34,7 +34,7 @@ RETRY_SECONDS = 0.2
 def forecast_client_stall(ctx: ModuleContext, observation: Observation) -> str:
     """Return why and for how long this run's restarts can stall MQTT clients; empty if they will not."""
     if warnings := list_client_stall_warnings(observation, ctx.profile):
-        return f'{warnings[0].message} See the documentation page "Member Services".'
+        return f"{warnings[0].message} See docs/docsite/rst/architecture.rst."
     return ""
 
 

@@ -23,12 +23,12 @@ _WARNINGS = {
     LOG_HOLD: (
         "log_not_held: The log hold is off, so the raft log is not kept for a restarting member, and"
         " restarts are safe only at lower write rates. Cause: {cause} To turn the log hold on, set pc_image"
-        ' to an image that meets the requirements on the documentation page "Log hold", and set'
+        " to an image that meets the requirements in docs/docsite/rst/architecture.rst, and set"
         " pc_log_hold to true."
     ),
     ENGINE_ROLE: (
         "messages_on_members: New MQTT topics are also stored on the members, so clients notice a member's"
-        ' outage. Cause: {cause} The documentation page "Messages on the broker" lists the requirements.'
+        " outage. Cause: {cause} The requirements are in docs/docsite/rst/broker.rst."
         " When they are met, set pc_messages_on_broker to true."
     ),
     MEMBER_PROBES: (

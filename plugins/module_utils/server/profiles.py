@@ -408,8 +408,7 @@ PROFILES: dict[str, Profile] = {
         ),
         uncompared_data_description=(
             "messages; transient sessions; offsets, except those of the first 200 share groups and MQTT"
-            " subscriptions; details of other records (see 'What the content checks compare' in the"
-            " documentation)"
+            " subscriptions; details of other records (see docs/docsite/rst/status.rst)"
         ),
         join_guard_min_version=(0, 4, 4),
         last_listed_version=(0, 4, 11),

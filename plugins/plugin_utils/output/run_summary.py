@@ -385,8 +385,8 @@ def _choose_advice_after_success(run: PlaybookRun, result: Result, warnings: t.S
         return NEXT_BY_STATE[state]
     if backup_id := result.get("last_backup"):  # no command is offered, because it would select this cluster
         return (
-            f"Restore backup {backup_id} in the other Kubernetes cluster. The documentation page"
-            ' "Move to another Kubernetes cluster" has the steps.'
+            f"Restore backup {backup_id} in the other Kubernetes cluster."
+            " The steps are in docs/docsite/rst/move.rst."
         )
     if run.operation == "backup":
         return _suggest_step_after_backup(result)

@@ -115,8 +115,8 @@ def warn_about_unused_variables(
     if not unused:
         return []
     warning = (
-        f"These variables have no effect in the {playbook} playbook: {', '.join(unused)}. The page Variables"
-        " of the documentation names the playbooks that use each variable."
+        f"These variables have no effect in the {playbook} playbook: {', '.join(unused)}."
+        " The page docs/docsite/rst/variables.rst names the playbooks that use each variable."
     )
     return [warning]
 

@@ -18,8 +18,8 @@ codes:
 
       If the evidence shows that this member is the wrong one, the hint is that of ``filled_by_snapshot``.
     hint: &content_missing >-
-      Nothing shows yet which members are wrong, so keep every volume as it is. Check whether the records that differ should exist. The documentation page
-      "What the content checks compare" has the steps.
+      Nothing shows yet which members are wrong, so keep every volume as it is. Check whether the records that differ should exist. The steps are in
+      docs/docsite/rst/status.rst.
   content_surplus:
     meaning: |
       A member has records that the leader does not have, or the leader has records that no other member has. The column ``CONTENT`` of ``status`` shows

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 title: Variables and options
 introduction: |
-  The playbooks check their input before they change anything. :doc:`variables` lists all variables, and :doc:`deploy` describes the accepted formats.
+  The playbooks check their input before they change anything. :doc:`variables` lists all variables and the accepted formats.
 codes:
   bad_input:
     meaning: |

@@ -154,7 +154,7 @@ codes:
   layout_outdated:
     meaning: |
       An earlier release of this collection deployed the cluster, or created the backup from which it was restored, and ``deploy`` has not
-      converted the cluster yet. ``upgrade`` fails if it would change the pod template. From other playbooks, this is a warning.
+      :doc:`converted <labels>` the cluster yet. ``upgrade`` fails if it would change the pod template. From other playbooks, this is a warning.
 
       *To confirm:* The StatefulSet has no annotation ``placement-center.robustmq.io/layout``.
     hint: >-

@@ -22,8 +22,8 @@ codes:
       started is aborted while the stopped member can still catch up.
     hint: >-
       Reduce the write rate, for example by stopping the publishers, and run the playbook again. On RobustMQ 0.4, two features help a restarted member
-      catch up at a higher write rate. "Member Services" give each member a fixed address. "Log hold" keeps the raft log while a member is down. See the
-      documentation pages with those titles.
+      catch up at a higher write rate. Member Services give each member a fixed address. The log hold keeps the raft log while a member is down. See
+      docs/docsite/rst/architecture.rst.
   version_unknown:
     meaning: |
       An image tag contains no version, so the playbook cannot check whether the version change is safe. The message names the image.

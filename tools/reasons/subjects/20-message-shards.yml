@@ -38,7 +38,7 @@ codes:
       A warning on RobustMQ 0.4: the :doc:`log hold <architecture>` is off, cannot run on the image, or is not seen to work while a member is absent.
     hint: >-
       Run the ``deploy`` playbook with ``pc_log_hold=true``, so that the cluster keeps the raft log entries that an absent member needs to catch up. This
-      change restarts the members one at a time. The documentation page "Log hold" has the requirements and the cost.
+      change restarts the members one at a time. The requirements and the cost are in docs/docsite/rst/architecture.rst.
   topic_unusable:
     meaning: |
       A topic has no shard, so the broker refuses every message for it. RobustMQ can leave a topic in that state when a last will creates it.
@@ -55,7 +55,7 @@ codes:
       A warning on RobustMQ 0.4: members store MQTT topics, or can get new ones, so clients notice a member's outage. See :doc:`broker`.
     hint: >-
       To keep new topics off the members, use RobustMQ 0.4.10 or 0.4.11 with the managed broker, and set ``pc_messages_on_broker`` to true. The
-      documentation page "Messages on the broker" has the steps.
+      steps are in docs/docsite/rst/broker.rst.
   broker_writes_failed:
     meaning: |
       A warning on RobustMQ 0.4: the broker could not store some messages, and MQTT 3.1.1 clients got no error. See :doc:`status`.
@@ -89,4 +89,4 @@ codes:
     hint: >-
       First set meta_runtime.heartbeat_timeout_ms to 1000000000000 in ``pc_config``. A timeout this long turns off failover, so a restarting member keeps
       the MQTT messages that it stores. Next, run the ``deploy`` playbook, which also makes the members register DNS names instead of pod IP addresses. Then
-      run the ``restart`` playbook. Finally, restart the brokers. See the documentation page "Node addresses".
+      run the ``restart`` playbook. Finally, restart the brokers.

@@ -94,7 +94,7 @@ codes:
       The backup's VolumeSnapshots are on the same node's disk as their volumes. They undo a mistake, but are lost with that node.
     hint: >-
       Back up to a restic repository outside these nodes: run ``robustmq.placement_center.backup`` with
-      ``-e pc_backup_method=restic -e pc_backup_repository=s3:https://HOST/BUCKET``. The documentation page "Store backups in a restic repository" shows
+      ``-e pc_backup_method=restic -e pc_backup_repository=s3:https://HOST/BUCKET``. The page docs/docsite/rst/backup.rst shows
       the Secret that it needs.
   volume_foreign:
     meaning: |

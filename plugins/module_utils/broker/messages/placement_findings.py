@@ -64,8 +64,8 @@ def check_unusable_topics(names: t.Collection[str], is_repaired: bool, can_get_r
         f" {format_topics(names)}. MQTT 3.1.1 clients get no error."
     )
     deletion = (
-        'delete the topic as the documentation page "Messages on the broker" describes. The next message then'
-        " creates the topic again."
+        "delete the topic as docs/docsite/rst/broker.rst describes. The next message then creates the topic"
+        " again."
     )
     if is_repaired:
         hint = f"Wait two minutes, in which the broker's pod repairs such a topic. If that fails, {deletion}"

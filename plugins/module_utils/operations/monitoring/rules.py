@@ -86,7 +86,7 @@ def parse_runbook_url(value: str | None) -> str:
             "runbook_url",
             re.sub(r"//.*@", "//", url),
             "it must be an HTTP or HTTPS URL without credentials, spaces or braces.",
-            'Set ``pc_runbook_url`` to the URL of the documentation page "Respond to an alert".',
+            f"Set ``pc_runbook_url`` to the URL at which you serve the page {RUNBOOK_PAGE}.",
         )
     return url
 
