@@ -128,8 +128,12 @@ ORDERED_COMMANDS: list[tuple[str, str]] = [
 # These commands are run too, although the manual does not show them.
 UNDOCUMENTED_COMMANDS = {
     "backup --check",
+    "backup -e @/srv/ops/backup.yml",
+    "backup -e pc_backup_signing_key_file=placement-center.key",
+    "backup -e pc_keep_last=7 -e pc_keep_weekly=4",
     "broker -e pc_broker_action=replace_password",
     "destroy -e @cluster.yml -e pc_confirm=placement-center -e pc_destroy_claims=true",
+    "drill --check",
     "drill -e pc_drill_namespace=robustmq-drill",
     "evidence -e pc_evidence_dest=/var/tmp/evidence",
     "history -e pc_history_format=json",
@@ -149,9 +153,10 @@ MONITORING_COMMANDS = [
     "fleet -i inventory.ini -e pc_hosts=placement_center",
     "monitoring --check --diff",
     "monitoring",
+    "monitoring -e @cluster.yml",
     "monitoring -e pc_monitoring_dest=monitoring/robustmq",
     "monitoring -e pc_monitoring=false",
-    "schedule -e @schedules.yml",
+    "schedule -e @cluster.yml",
     "schedule -e pc_schedules={}",
 ]
 
@@ -217,9 +222,9 @@ def test_every_documented_playbook_command_succeeds_or_fails_with_the_expected_r
 def test_the_documented_monitoring_commands_succeed(running_cluster: Cluster, tmp_path: pathlib.Path) -> None:
     install_operator_crds()
     (tmp_path / "inventory.ini").write_text("[placement_center]\nproduction\n")
-    schedules = {"pc_schedules": {"backup": "0 0 29 2 *"}}
-    (tmp_path / "schedules.yml").write_text(json.dumps(schedules))
-    paths = re.compile(r"/var/lib/prometheus/\S+|monitoring/robustmq|inventory\.ini|schedules\.yml")
+    schedules = {"pc_schedules": {"backup": "0 0 29 2 *"}, "pc_proof_max_age": 0}
+    (tmp_path / "cluster.yml").write_text(json.dumps(schedules))
+    paths = re.compile(r"/var/lib/prometheus/\S+|monitoring/robustmq|inventory\.ini|cluster\.yml")
     for line in MONITORING_COMMANDS:
         local = paths.sub(lambda path: str(tmp_path / path[0].lstrip("/")), line)
         run = running_cluster.play(*shlex.split(local))
