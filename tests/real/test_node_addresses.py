@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The procedures of ``node_addresses.rst``, on the real server with a real broker."""
+"""The section "Node addresses" of ``architecture.rst``, on the real server with a real broker."""
 
 from __future__ import annotations
 

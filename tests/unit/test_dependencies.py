@@ -1,36 +1,42 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The dependencies page lists every package that the plugins import, each with a reason."""
+"""The manual lists every package that the plugins import, each with a reason."""
 
 from __future__ import annotations
 
-import pathlib
+import csv
 import re
 import sys
 
+from tests.support.documented import ROOT, RST
 from tools.checks import matrix
 
 from .test_layers import imports
 
-ROOT = pathlib.Path(__file__).parents[2]
-PAGE = (ROOT / "docs/docsite/rst/dependencies.rst").read_text()
 COLLECTION_PACKAGE = "ansible_collections.robustmq.placement_center"
 # The imported name -> its name on the page.
 NAMES_ON_PAGE = {
-    "ansible": "``ansible-core``",
-    "ansible_collections.kubernetes": "the collection ``kubernetes.core``",
-    "drawsvg": "the package ``drawsvg``",
-    "jinja2": "the package ``Jinja2``",
-    "jmespath": "the package ``jmespath``",
-    "kubernetes": "the package ``kubernetes``",
-    "markupsafe": "the package ``MarkupSafe``",
-    "openshift_client": "the package ``openshift-client``",
-    "cryptography": "the package ``cryptography``",
-    "paho": "the package ``paho-mqtt``",
-    "urllib3": "the package ``urllib3``",
-    "websocket": "the package ``websocket-client``",
-    "yaml": "the package ``PyYAML``",
+    "ansible": "ansible-core",
+    "ansible_collections.kubernetes": "kubernetes.core",
+    "drawsvg": "drawsvg",
+    "jinja2": "Jinja2",
+    "jmespath": "jmespath",
+    "kubernetes": "kubernetes",
+    "markupsafe": "MarkupSafe",
+    "openshift_client": "openshift-client",
+    "cryptography": "cryptography",
+    "paho": "paho-mqtt",
+    "urllib3": "urllib3",
+    "websocket": "websocket-client",
+    "yaml": "PyYAML",
 }
+
+
+def read_table(page: str, first_heading: str) -> list[list[str]]:
+    """Return the rows of the page's CSV table that has this first column, without the literals' backticks."""
+    text = (RST / f"{page}.rst").read_text().replace("``", "")
+    (body,) = re.findall(rf":header: {first_heading},.*\n\n((?: +.+\n)+)", text)
+    return list(csv.reader(body.splitlines(), skipinitialspace=True))
 
 
 def list_third_party_imports() -> set[str]:
@@ -49,26 +55,17 @@ def list_third_party_imports() -> set[str]:
 
 def test_every_import_is_explained_and_every_explained_package_is_imported() -> None:
     assert list_third_party_imports() == NAMES_ON_PAGE.keys()
-    listed = re.findall(
-        r"^   \* - (the (?:collection|package) ``\S+``|``ansible-core``)$", PAGE, re.MULTILINE
-    )
-    assert sorted(listed) == sorted(NAMES_ON_PAGE.values())
+    listed = [row[0] for row in read_table("start", "Dependency")]
+    assert sorted(listed) == sorted([*NAMES_ON_PAGE.values(), "Python", "kubectl or oc"])
 
 
 def test_each_dependency_row_has_a_version_a_reason_and_the_effect_of_its_absence() -> None:
-    table = PAGE.partition("Where playbooks run")[2].partition("In the cluster")[0]
-    rows = re.findall(r"^   \* - .*\n((?:     - .+\n)+)", table, re.MULTILINE)
-    assert len(rows) == len(NAMES_ON_PAGE) + 3  # the header, Python, oc or kubectl
-    assert {row.count("     - ") for row in rows} == {3}
+    assert [row for row in read_table("start", "Dependency") if len(row) != 4 or not all(row)] == []
 
 
 def test_execution_environment_requires_every_package_that_ansible_core_does_not_install() -> None:
     named = set(re.findall(r"^([\w-]+)>=", (ROOT / "meta/ee-requirements.txt").read_text(), re.MULTILINE))
-    packages = {
-        page_name.split("``")[1]
-        for page_name in NAMES_ON_PAGE.values()
-        if page_name.startswith("the package")
-    }
+    packages = set(NAMES_ON_PAGE.values()) - {"ansible-core", "kubernetes.core"}
     assert named == packages - {"Jinja2", "MarkupSafe", "cryptography"}  # ansible-core installs these
 
 
@@ -86,10 +83,9 @@ def test_upper_bound_of_each_requirement_is_the_major_version_after_the_tested_o
     assert all(int(tested[name.lower()]) == int(below) - 1 for name, below in bounds)
 
 
-def test_dependencies_page_lists_every_row_of_the_test_matrix() -> None:
-    table = PAGE.partition("Supported together")[2]
-    pattern = r"(?m)^   \* - (2\.\d+)\n     - 3\.(\d+)\n     - (oldest|newest)\n     - (yes|no)$"
+def test_platforms_page_lists_every_row_of_the_test_matrix() -> None:
+    is_newest, is_on_cluster = {"oldest": False, "newest": True}, {"no": False, "yes": True}
     assert [
-        matrix.Row(core, int(minor), dependencies == "newest", on_cluster == "yes")
-        for core, minor, dependencies, on_cluster in re.findall(pattern, table)
+        matrix.Row(core, int(python.removeprefix("3.")), is_newest[libraries], is_on_cluster[on_cluster])
+        for core, python, libraries, on_cluster in read_table("platforms", "ansible-core")
     ] == list(matrix.ROWS)

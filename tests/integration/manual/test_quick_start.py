@@ -61,7 +61,7 @@ def read_readme_commands() -> list[str]:
 @pytest.mark.long
 def test_the_readme_leads_to_a_healthy_cluster_in_five_commands(home: pathlib.Path) -> None:
     readme = read_readme_commands()
-    install, (plan, deploy, status) = read_console_blocks("start")[:2]
+    install, _from_archive, (plan, deploy, status) = read_console_blocks("start")[:3]
     assert readme[:3] == install[:3] and len(readme) <= 5
     clone = home / "clone"
     subprocess.run(["git", "clone", "-q", str(ROOT), str(clone)], check=True)
