@@ -3,18 +3,51 @@ releases:
   0.2.0:
     changes:
       breaking_changes:
-      - Backups of RobustMQ 0.4 copy every member's volume and have manifest schema
-        2, which 0.1.0 cannot read. Earlier backups still restore, but are missing
-        the messages of the other members. Create a new backup.
-      - From ``a44cf7e2`` - HTTP clients such as metrics scrapers must be listed in
-        ``pc_http_clients``, because ``pc_clients`` no longer reach the HTTP port.
-      - From ``a44cf7e2`` - with the profile ``v0_4``, administrator credentials are
-        rejected in ``pc_config``. Use ``pc_admin_secret``, and apply the Role ``administrator.yml``.
-      - Some defaults have changed, and some input that used to be ignored or misread
-        is rejected. The upgrade guide lists these changes.
+      - Backups of RobustMQ 0.4 copy every member's volume, so plan for one VolumeSnapshot
+        per member. Earlier backups still restore, but have only one member's messages.
+        After such a restore, run ``deploy`` to correct the engine port in the NetworkPolicy.
+        Do not go back to 0.1.0 for a restore.
+      - Defaults - ``pc_storage_size`` and ``pc_profile`` default to the cluster's
+        values, and a new cluster's profile comes from its image's name. ``drain``
+        waits for ``pc_stable_seconds`` after the last member only if you set that
+        variable.
+      - Early 0.1.0 - add scrapers and other trusted HTTP clients to ``pc_http_clients``
+        before you run ``deploy``, because ``pc_clients`` no longer reach the HTTP
+        port.
+      - Early 0.1.0 - its backups are signed with the entire key file. While you need
+        them, add new keys only above the file's unchanged content. To finish its
+        restore, set ``pc_accept_unsigned=true``, and check every volume in the plan.
+      - Early 0.1.0 - on RobustMQ 0.4, the members have the published administrator
+        password until ``deploy`` generates credentials in the Secret ``NAME-admin``,
+        or takes them from ``pc_admin_secret``. Remove credentials from ``pc_config``.
+      - Early 0.1.0 - pin the restic and rclone images, and remove passwords from
+        repository URLs. In AWX, set up the credential, the schedules and the output
+        folders again.
+      - Early 0.1.0 - playbooks ignore the inventory's connection settings, and fail
+        if no host matches, the tags select nothing, or a boolean is misspelled. Check
+        the defaults of ``pc_image``, ``pc_replicas``, ``pc_order``, ``pc_spread``,
+        ``pc_in_place``, ``pc_user`` and ``pc_min_free_percent``.
+      - Early 0.1.0 - replace role variables in extra variables and facts with their
+        ``pc_`` variables. In your own plays, set the module defaults that you read,
+        such as ``backup_max_lag``. The results ``restore_restored`` and ``replace_member_replaced``
+        are now ``restore_result`` and ``replace_member_result``.
+      - Match on reason codes and return keys, because all texts were reworded. Allow
+        the prefix ``docker.io/`` of the restic and rclone images in admission policies.
+      - On RobustMQ 0.4, switch the members to DNS names, or any restart can break
+        message delivery. Set ``meta_runtime.heartbeat_timeout_ms`` to 1000000000000
+        in ``pc_config``, run ``deploy`` and ``restart``, and then restart the broker.
+      - Playbooks read kubeconfigs as kubectl does. They reject misspelled or undefined
+        variables, ambiguous values, contradictory EBS parameters, unsupported repositories,
+        a StatefulSet that an operator owns, and an unconfirmed loss of messages.
+      - deploy - if it warns about leftover settings in the pod template, add those
+        that you need to your variables. The next template change removes the rest.
+      - deploy - keeps the engine port, the heartbeat timeout and the topic defaults,
+        and removes ``pc_labels`` and ``pc_annotations`` from the StorageClass. ``pc_network_policy=false``
+        and ``statefulset_disruption_budget=false`` delete their objects.
+      - upgrade - applies labels, annotations, pull secrets and scheduling settings.
       known_issues:
       - The default image is not a published RobustMQ release, so set ``pc_image``.
-        RobustMQ's releases have defects that can lose data; see ``docs/docsite/rst/server_versions.rst``.
+        RobustMQ's releases have defects that can lose data.
       major_changes:
       - Automation - every playbook supports AWX, with job templates, surveys, schedules
         and an upgrade workflow. ``deploy``, ``upgrade`` and ``expand`` handle many
@@ -43,38 +76,26 @@ releases:
       - Upgrades - ``upgrade`` and ``restart`` take one member at a time, with a health
         check after each, and resume after an interruption. An upgrade can stop after
         a canary, and can be paused (``pause``) or undone (``rollback``).
-      release_summary: 'The first packaged release. It deploys, upgrades, backs up
-        and repairs RobustMQ''s placement-center on Kubernetes.
-
-        The project is not published on Ansible Galaxy and is not affiliated with
-        RobustMQ.
-
-
-        The commits ``a44cf7e2`` and ``eb03803c`` had the version number 0.1.0. If
-        you use one of them, follow the upgrade guide in
-
-        ``docs/docsite/rst/collection_upgrade.rst``. Two compatibility promises cover
-        both commits. The interface stays: playbooks, variables, options, return
-
-        keys, reason codes and RBAC Roles keep working. Stored data stays readable:
-        backups, operation records, restore journals and annotations still load.
-
-        ``docs/docsite/rst/compatibility.rst`` lists the exceptions.
-
-        '
+      release_summary: The first packaged release. It deploys, upgrades, backs up
+        and repairs RobustMQ's placement-center on Kubernetes. Below, *early 0.1.0*
+        means an installation without ``playbooks/scale.yml``.
       security_fixes:
-      - A comment in a signing key file no longer signs backups. Remove the comments
-        once you no longer need the backups that warn with ``signing_key_legacy``.
-      - 'Commit ``a44cf7e2`` wrote ``encrypted: true`` into a StorageClass as ``"True"``,
-        which the EBS driver reads as false. Those volumes are not encrypted unless
-        the AWS account encrypts by default. The upgrade guide shows how to correct
-        the StorageClass.'
+      - A comment, a short key or the encrypted text of a key file no longer signs
+        backups. Such backups verify with the warning ``signing_key_legacy``. Remove
+        those lines when you no longer need the backups, because anyone who knows
+        them can forge a backup.
+      - 'Early 0.1.0 wrote ``encrypted: true`` and other booleans into a StorageClass
+        as ``"True"``, which the EBS driver reads as false. **Those volumes are not
+        encrypted**, unless the AWS account encrypts by default. Delete the StorageClass,
+        and run ``deploy`` to recreate it. Then give each member a new volume with
+        ``replace_member`` or ``restore``, and check its encryption in AWS, because
+        a clone of an unencrypted snapshot may be unencrypted. Finally delete the
+        old volumes and snapshots. These steps were not tested on AWS.'
+      - If ``pc_api_server_cidrs`` has the range of all pods, every pod can reach
+        the unauthenticated raft port. Remove the setting, and run ``deploy``.
       - 'Kubeconfigs - impersonation settings are no longer ignored, ``insecure-skip-tls-verify:
         "false"`` no longer turns off certificate verification, and errors no longer
         show a token that contains a line break.'
-      - The earlier manual advised setting ``pc_api_server_cidrs`` to the range of
-        all pods, which opens the unauthenticated raft port to every pod. If you did
-        that, remove the setting and run ``deploy``.
     fragments:
     - 0.2.0.yml
     modules:
@@ -110,14 +131,29 @@ releases:
     release_date: '2026-12-27'
   0.3.0:
     changes:
+      breaking_changes:
+      - A confirmation such as ``pc_confirm`` causes a warning if it comes from a
+        variables file or an inventory.
+      - For a backup of 0.2.0, retention detects a recreated cluster only by its PVCs,
+        and a restore verifies only key-value records.
+      - If clusters in different Kubernetes clusters have the same namespace and name,
+        delete their old, shared Pushgateway group.
+      - If your broker is from the manifest in the manual of 0.2.0, run ``broker``
+        with ``pc_adopt=true``, so that backups include it. The broker restarts once,
+        and keeps its volume, settings, certificate and user ``mqtt-admin``, whose
+        password is then in the Secret ``NAME-mqtt``.
+      - schedule - the default ``pc_pushgateway_image`` is ``docker.io/prom/pushgateway:v1.11.3``.
+        Add it to your registry mirror.
+      - upgrade, restart, drain - restart the member of a one-member cluster, instead
+        of failing.
       bugfixes:
       - A change of the image across RobustMQ v0.4.2, or across any release from v0.4.4
         to v0.4.9, fails with ``storage_format_moved``, because these releases cannot
-        read earlier data. An unfinished upgrade across such a release can be rolled
-        back, but not continued.
+        read earlier data. An unfinished upgrade across such a release cannot be continued,
+        so run ``rollback``.
       - A cold backup blocks evictions until the stopped member has rejoined.
-      - A list of records is read again if the API server drops the reply. Before,
-        a healthy cluster could report ``content_unknown``.
+      - A healthy cluster no longer reports ``content_unknown`` if the API server
+        drops a reply.
       - A new cluster with more than one raft group of a kind is refused, because
         those groups share a snapshot file.
       - A rolling update prints ``log_window`` while it waits for a lower write rate.
@@ -133,12 +169,11 @@ releases:
         gap.
       - Clusters with the same namespace and name no longer overwrite each other's
         metrics, reports, support bundles and receipts.
-      - Every reason code has advice. Some codes, such as ``write_lost``, only pointed
-        to the documentation.
-      - If the inventory describes clusters and a run names none, a playbook that
-        writes is refused instead of using the default cluster. A playbook that only
-        reads warns. The same applies if an empty extra variable hides a host's namespace,
-        name, context or kubeconfig.
+      - Every reason code has advice.
+      - If the inventory describes clusters and a run names none in ``pc_hosts``,
+        a playbook that writes is refused instead of using the default cluster. A
+        playbook that only reads warns. The same applies if an empty extra variable
+        hides a host's namespace, name, context or kubeconfig.
       - Loss checks count retained messages, last wills, delayed messages and QoS
         2 state as having one copy, because replicas cannot serve them.
       - Offered commands keep the run's kubeconfig, ``K8S_AUTH_*`` settings, inventory,
@@ -157,8 +192,7 @@ releases:
       - backup - a backup of a recreated or restored cluster no longer makes the earlier
         backups expire. Before, the backup of an empty cluster could delete the backup
         that had the data. The earlier backups now stay until you delete them, and
-        the run warns with ``earlier_backups_kept``. If backups run as CronJobs or
-        in AWX, rebuild their image to get this fix.
+        the run warns with ``earlier_backups_kept``.
       - backup - a backup that has vanished from its restic repository is reported
         and no longer counts. A title line in a key file no longer signs.
       - deploy - ``pc_network_policy=false`` also deletes a NetworkPolicy ``NAME-monitoring``
@@ -208,17 +242,14 @@ releases:
         lists and deletes backups and kept volumes.
       - Every playbook prints what it is waiting for at least every 30 seconds, with
         the probe failures and events of the pods and PVCs that are not ready.
-      - Modules start faster, because the tasks of a run share the compiled code.
+      - Modules start faster.
       - On RobustMQ 0.4, the probe preset ``quick`` restarts a frozen member before
         a broker can deliver messages under the wrong topic.
-      - On an ansible-core that is newer than the tested versions, the collection
-        does not use Ansible's internals, and failures are printed in Ansible's usual
-        way.
+      - On an ansible-core that is newer than the tested versions, failures are printed
+        in Ansible's usual way.
       - The ``status`` playbook shows that updates are paused.
       - The collection supports ansible-core 2.16 and newer. On an older version,
         the playbooks stop with one clear error.
-      - The manual is shorter. The page ``fleets`` is now part of ``fleet``, ``openshift``
-        of ``platforms``, and ``kubernetes_versions`` of ``supported_versions``.
       - The playbooks run in a plain clone, as ``deploy.yml`` or ``playbooks/NAME.yml``,
         without installing the collection.
       - With ``pc_status_probe=true``, ``status`` tests whether MQTT messages flow,
@@ -233,8 +264,7 @@ releases:
         and a metric and an alert show its room.
       - deploy - members of a new ``v0_4`` cluster each get a Service with a fixed
         address, so that a planned restart does not stall MQTT clients. ``pc_member_services=true``
-        switches an existing cluster. The optional Role in ``member-services.yml``
-        has the permissions.
+        switches an existing cluster.
       - monitoring - finds the labels by which Prometheus selects rules and PodMonitors,
         or warns. The new variable ``pc_monitoring_labels`` sets them without restarting
         a member, and later runs keep them.
@@ -247,28 +277,22 @@ releases:
       - scale - removes a voter that has no pod.
       - schedule - checks the backup settings and shows the next run times. ``destroy``
         suspends the schedules.
-      - schedule - supports ``--diff``. The default Pushgateway is v1.11.3.
+      - schedule - supports ``--diff``.
       - status - warns about a suspended or overdue schedule, an unused repository
         and an incomplete backup. The last also has a metric and an alert.
       - upgrade, restart, drain - if MQTT messages flowed before the first restart,
         the operation continues after each member only when they flow again (``clients_stalled``).
-      - upgrade, rollback, restart - on ``v0_1`` and ``v0_4``, a helper pod keeps
-        an attached volume mounted, so that the member is back sooner.
+      - upgrade, rollback, restart - on ``v0_1`` and ``v0_4``, a member with an attached
+        volume is back sooner.
       - upgrade, rollback, restart, drain - if a RobustMQ 0.4 broker is registered,
         the write probe also sends MQTT messages through the broker. The summary,
         the receipt and the report show the publish gap and the delivery delay. This
-        needs the Python package ``paho-mqtt`` and the Role in ``client-probe.yml``;
-        without them, the operation runs with a warning. ``pc_mqtt_secret`` selects
-        other MQTT credentials.
+        needs the Python package ``paho-mqtt``; without it, the operation runs with
+        a warning. ``pc_mqtt_secret`` selects other MQTT credentials.
       - wake - accepts volumes that another tool restored, with ``pc_confirm``.
-      release_summary: 'This release is about MQTT clients. It runs the broker, keeps
-        the clients'' wait during a restart to seconds, and measures what they see.
-
-
-        To upgrade from 0.2.0 or earlier, follow ``docs/docsite/rst/collection_upgrade.rst``.
-        Read the security fixes first: some ask you to replace a credential.
-
-        '
+      release_summary: 'This release runs the MQTT broker, keeps the clients'' wait
+        during a restart to seconds, and measures what they see. Read the security
+        fixes: some ask you to replace a credential.'
       security_fixes:
       - Kubeconfigs - a kubeconfig in base64 in ``pc_kubeconfig`` or ``KUBECONFIG``
         was printed as a file name. If a log shows one, replace its credentials.
@@ -320,12 +344,28 @@ releases:
     release_date: '2026-12-31'
   0.4.0:
     changes:
+      breaking_changes:
+      - 'A new cluster gets the probes ``raft`` and the log hold, and stores messages
+        on the managed broker. From release 0.7.0 on, ``deploy`` also gives an older
+        RobustMQ 0.4 cluster these and member Services, and restarts its broker, which
+        needs about 100 MiB more memory. To keep an earlier setting, set ``pc_probes=quick``,
+        ``pc_log_hold=false``, ``pc_messages_on_broker=false`` or ``pc_member_services=false``.
+        Choose a quiet time: the log hold does not protect that run, and **MQTT 3.1.1
+        clients can lose messages while a member that stores their topics is down**.
+        Afterwards, move the existing topics with ``pc_broker_action=move_topics``.'
+      - broker - run it before you next change its TLS Secret, which saves the working
+        certificate. If ``status`` then warns that the broker is missing settings,
+        set each key that it names to ``null`` in ``pc_broker_config``, and run ``broker``
+        again.
+      - schedule - with ``pc_status_probe=true``, the status Job can read the broker's
+        TLS key.
+      - status - reports an unhealthy cluster if a listener fails, the served certificate
+        has expired, or the broker's volume is lost, Terminating or below ``pc_min_free_percent``.
       bugfixes:
       - A cluster that is recovered from its PersistentVolumes alone no longer gets
         the server's heartbeat timeout.
       - A failed read of the consumer offsets no longer leaves the broker stopped.
-      - A first start with a deadlocked raft join ends with ``join_blocked``. It could
-        wait for the whole timeout and then report ``pod_not_ready``.
+      - A first start with a deadlocked raft join ends with ``join_blocked``.
       - A second ``deploy`` works with a managed StorageClass that has no parameters,
         which is the default for drivers other than EBS. It failed with ``invalid_object``.
       - After a restore, persistent sessions no longer skip new messages on the broker's
@@ -367,7 +407,7 @@ releases:
       - drain - a run that resumes a killed write pause no longer fails with ``pod_unschedulable``
         and leaves a member Pending.
       - gather - after a run was killed at the end of an election round, the next
-        run starts the member whose pod stayed Pending. It used to fail with ``writes_would_stop``.
+        run starts the member whose pod stayed Pending.
       - recover - refuse a mixture of the volumes of two destroyed clusters. ``destroy``
         records which volumes belong together, and warns if it may not patch PersistentVolumes.
         Volumes without that record can still be recovered.
@@ -380,7 +420,7 @@ releases:
       major_changes:
       - A new cluster of RobustMQ 0.4.10 or 0.4.11 has the log hold, and stores all
         MQTT messages on the managed broker. Connected clients no longer notice a
-        member's outage. An existing cluster opts in with ``pc_messages_on_broker=true``.
+        member's outage.
       minor_changes:
       - A new RobustMQ 0.4 cluster gets the probe preset ``raft``. A member is Ready
         only when it has caught up and its volume is writable, and is restarted when
@@ -393,20 +433,15 @@ releases:
         as ``pc_stable_seconds`` and ``pc_receipt_dest``.
       - Every summary has one ``Duration``, also after a failure. It covers the entire
         run, not only the main operation.
-      - Modules that run on the controller with Ansible's own Python are no longer
-        packaged for every task, which saves processor time in every playbook. Tasks
-        with ``become``, another interpreter or a remote host are packaged as usual.
       - Operations warn with ``messages_on_members`` before they stop a member that
         stores clients' topics.
+      - Playbooks need less processor time on the controller.
       - The ``status`` playbook names the topics that only a member stores (``messages_on_members``),
         and ``pc_broker_action=move_topics`` recreates them on the broker.
       - The ``upgrade``, ``rollback``, ``restart`` and ``drain`` playbooks send fewer
-        API requests while a member restarts. The health checks before each restart
-        are the same.
+        API requests while a member restarts.
       - The client probe also tests the broker's own volume, and creates only one
         topic if members get no new topics.
-      - The example execution environment compiles the collection's modules when the
-        image is built.
       - The managed broker restores the subscriptions of persistent sessions by itself,
         is restarted when it hangs, and prefers a node without a member. An existing
         broker gets this at its next restart by a playbook.
@@ -438,7 +473,7 @@ releases:
         member that stores no topics. A backup without any messages, because it omits
         the broker's volume, says so and is incomplete.
       - broker - test new settings and certificates on an isolated trial server before
-        the broker stops. The Role ``broker.yml`` may create pods for this test.
+        the broker stops.
       - broker - warn about settings that ``pc_broker_config`` no longer names. The
         value ``null`` returns a setting to its default.
       - deploy - prints why it waits for a stable cluster.
@@ -454,16 +489,10 @@ releases:
       - status - report the broker's failed writes, for which MQTT 3.1.1 clients get
         no error. See the result and the metric ``broker_failed_writes``, the warning
         ``broker_writes_failed`` and the alert ``PlacementCenterBrokerWritesFailed``.
-      release_summary: 'A new RobustMQ 0.4 cluster keeps its connected MQTT clients
+      release_summary: A new RobustMQ 0.4 cluster keeps its connected MQTT clients
         working while a member is down, and recovers from node upgrades and crashes
         without a playbook. The managed broker gets declared users, a choice of listeners,
         and a trial of new settings.
-
-
-        An existing cluster keeps its layout until you switch it. To upgrade from
-        0.3.0 or earlier, follow ``docs/docsite/rst/collection_upgrade.rst``.
-
-        '
       security_fixes:
       - '``broker`` no longer reopens a port that was removed from its Service.'
       - '``restore`` no longer recreates a private load balancer as a public one.
@@ -488,6 +517,17 @@ releases:
     release_date: '2027-01-02'
   0.5.0:
     changes:
+      breaking_changes:
+      - An existing RobustMQ 0.4 cluster keeps its sizes. **With the earlier memory
+        limit, all members are OOMKilled at about the same time.** Add the line that
+        ``status`` prints with ``undersized`` to your variables.
+      - An existing broker silently closes connections beyond 5,000 from one address,
+        such as that of a proxy. To lift the limit, set ``cluster_limit.max_connection_per_ip``
+        to 100000000 in ``pc_broker_config``, and run ``broker``.
+      - Clients must not subscribe at every connect, which makes RobustMQ deliver
+        messages twice. Subscribe only if CONNACK reports no session.
+      - Until you run ``broker``, a power loss takes about 30 seconds of an existing
+        broker's messages, and makes subscribers skip new ones.
       bugfixes:
       - A failed ``broker`` run no longer leaves the broker scaled to zero, and declared
         users no longer block the repair of a broker.
@@ -509,13 +549,10 @@ releases:
       - An unchanged ``deploy`` no longer starts its stability wait because a request
         to the API server timed out while all pods were Ready. The health check is
         repeated instead.
-      - 'Corrected result: ``status`` is unhealthy while the managed broker has lost
-        its subscriptions or subscribers skip new messages, and ``recover`` fails
-        with the cause if only the broker is down.'
-      - 'Corrected result: an upgrade to an unknown image reported success even if
-        it lost stored messages or the cluster''s protections. It now fails before
-        the first restart. It also fails if the trial cannot finish, unless ``pc_allow_unknown_version``
-        is true, and needs a recent backup if the image cannot be rolled back.'
+      - An upgrade to an unknown image reported success even if it lost stored messages
+        or the cluster's protections. It now fails before the first restart. It also
+        fails if the trial cannot finish, unless ``pc_allow_unknown_version`` is true,
+        and needs a recent backup if the image cannot be rolled back.
       - Every broker gets a startup probe when a playbook next starts the broker.
         Its liveness probe could kill a server that was still replaying its write-ahead
         files.
@@ -531,32 +568,27 @@ releases:
         2.16 to 2.18. Inline vault values also work in variables that are paths, lists
         or dictionaries.
       - Jobs no longer hang with ansible-runner 2.4.0 and ansible-core 2.16 to 2.18.
-      - The examples of the roles and modules name only images that RobustMQ has published.
-      - The manual no longer advises clients to subscribe at every connect, which
-        makes RobustMQ deliver messages twice. It lists further defects of the broker,
-        above all that a crashed subscriber delays all deliveries.
       - The warning of ``restore`` about kept volumes includes the volume of a deleted
         broker that had another name.
       - '``broker`` no longer gives the broker the image of an unfinished update of
         the members.'
+      - '``status`` is unhealthy while the managed broker has lost its subscriptions
+        or subscribers skip new messages, and ``recover`` fails with the cause if
+        only the broker is down.'
       - '``upgrade``, ``deploy`` and ``broker`` no longer stop a working pod if no
         node can run the new pod. ``restore``, ``recover``, ``replace_member`` and
         ``scale`` first name any pod that keeps a PVC from being deleted, even a finished
         one.'
       minor_changes:
-      - A new broker accepts more than 5,000 connections from one address. An existing
-        broker keeps that limit until you set ``cluster_limit.max_connection_per_ip``
-        in ``pc_broker_config``.
+      - A new broker accepts more than 5,000 connections from one address.
       - A new broker keeps retained messages and last wills without a time limit,
         instead of 7 days.
       - A play with the roles ``storage``, ``config`` and ``statefulset`` needs only
         ``statefulset_image`` to deploy RobustMQ 0.4. The ``config`` role reads that
         variable, and ``pc_apply`` has the new option ``config.image``.
       - A power loss of the broker's node takes at most two seconds of acknowledged
-        messages, and subscribers no longer skip new messages afterwards. An existing
-        broker gets this at its next restart by a playbook, which ``status`` offers.
-      - AWX - the name of each survey question shows its variable. The manual lists
-        the inventory variables, and shows how to pass device passwords.
+        messages, and subscribers no longer skip new messages afterwards.
+      - AWX - the name of each survey question shows its variable.
       - After a member was OOMKilled, the warning ``restarted`` advises a higher memory
         limit.
       - New members, and a broker that a playbook starts, get ``MALLOC_ARENA_MAX``
@@ -564,23 +596,21 @@ releases:
       - The members and the broker of a new ``v0_4`` cluster request 1Gi of memory
         and have a limit of 3Gi. A new broker's volume has 100Gi if the members have
         the default size. Existing clusters keep their values.
-      - The members of a new ``v0_4`` cluster have shorter request queues, which the
-        server allocates at its start.
+      - The members of a new ``v0_4`` cluster have shorter request queues, which saves
+        memory.
       - The new alert ``PlacementCenterMemoryHigh`` fires when a member or the managed
         broker uses 85% of its memory limit. It needs the kubelets' ``/metrics/cadvisor``.
       - '``PlacementCenterDiskFilling`` looks 30 hours ahead, and watches the broker''s
         volume once it is 20% full, so that it fires a day before that volume is full.'
       - '``broker`` applies ``pc_broker_resources`` in place where Kubernetes can,
-        so that no client is disconnected. That needs two new optional rights in ``docs/permissions/broker.yml``.
-        Without them, the broker restarts as before.'
+        so that no client is disconnected.'
       - '``broker`` with ``pc_node_off`` moves the broker off a dead node. If its
         disk died too, ``restore`` and ``pc_discard_messages`` work.'
       - '``deploy --check`` says when the members would restart, and ``destroy`` says
         what it has deleted. A real run labels its steps ``step:`` instead of ``plan:``,
         and ``deploy`` prints the settings for brokers only without a managed broker.'
       - '``drill`` starts a broker on the restored copy and reads its messages. With
-        ``pc_drill_next_image``, it also rehearses an upgrade. Apply ``drill.yml``
-        or ``drill-anywhere.yml`` again, and then run ``schedule`` again.'
+        ``pc_drill_next_image``, it also rehearses an upgrade.'
       - '``pc_broker_message_retention`` shortens the time for which the managed broker
         keeps messages, from 7 days down to 10 minutes.'
       - '``restore`` switches the PVCs in parallel, and its summary names the image
@@ -594,21 +624,10 @@ releases:
         is rejected.'
       - '``upgrade``, ``deploy`` and ``broker`` test a RobustMQ 0.4 image that the
         collection does not know on temporary pods. An image that passes keeps the
-        log hold, message placement and subscription loading. Bind the new Role in
-        ``image-trial.yml``; without it, the playbooks warn and skip the trial.'
-      release_summary: 'A new RobustMQ 0.4 cluster has memory and volumes for months
+        log hold, message placement and subscription loading.'
+      release_summary: A new RobustMQ 0.4 cluster has memory and volumes for months
         of use. An upgrade tests an unknown image before it trusts it. The managed
-        broker
-
-        survives a power loss, and one command moves it off a dead node.
-
-
-        An existing cluster keeps its sizes, which are too small: see the warning
-        ``undersized``. To upgrade from 0.4.0 or earlier, follow
-
-        ``docs/docsite/rst/collection_upgrade.rst``.
-
-        '
+        broker survives a power loss, and one command moves it off a dead node.
       security_fixes:
       - Errors no longer print passwords. An invalid template in one password could
         print all of ``pc_broker_users``, and an unquoted number with a leading zero
@@ -635,10 +654,17 @@ releases:
     release_date: '2027-01-03'
   0.6.0:
     changes:
+      breaking_changes:
+      - If members store topics, an existing broker may never delete old messages.
+        Move the topics, or set ``storage_runtime.expire_scan_task_num`` to 1000000
+        in ``pc_broker_config`` and run ``broker``.
+      - If your devices have a last will, a returning device can stop a raft group
+        of an existing cluster. Set ``delay_task.delay_task_queue_num`` to 4096 in
+        ``pc_config`` before you run ``deploy``, which then restarts the members one
+        at a time.
       bugfixes:
       - A playbook no longer stops a working member or broker whose new pod a ResourceQuota
-        would reject. It fails first with ``quota_exceeded``, which needs a new optional
-        permission.
+        would reject. It fails first with ``quota_exceeded``.
       - A replica of a message shard that cannot be read no longer counts as up to
         date.
       - An expired MQTT session that only some members still have no longer counts
@@ -663,6 +689,9 @@ releases:
         that exist only in the repository.
       - backup, restore, drill - on ``local-path``, they check that their copies fit
         on the running servers' disk, if the account may read the kubelets' statistics.
+      - broker - a first start that fails no longer leaves retained messages in a
+        shard that every later start resets, so that new ones overwrite those of other
+        topics.
       - broker - no longer warns that a memory limit of 2Gi is too low when it starts
         the broker.
       - broker - the liveness probe restarts a frozen server under any file limit.
@@ -670,12 +699,9 @@ releases:
       - broker - the volume is also synced while the accept queue of the MQTT port
         is full. A running server is no longer marked as cleanly stopped if a connection
         to that port fails.
-      - broker - a first start that fails no longer leaves retained messages in a shard
-        that every later start resets, so that new ones overwrite those of other topics.
       - broker - topics on members no longer keep a new broker from deleting old messages.
       - deploy - the members of a new cluster have 4,096 timer queues instead of 8,
-        so that a returning device with a last will rarely stops a raft group. For
-        an existing cluster, ``status`` shows the setting in the warning ``undersized``.
+        so that a returning device with a last will rarely stops a raft group.
       - drill - on nodes with little free CPU, the test servers request almost none,
         instead of staying Pending. If they still do not fit, ``drill`` warns with
         ``node_too_small``.
@@ -690,16 +716,16 @@ releases:
         lists them.
       - restore - no longer waits up to 15 seconds for Kubernetes to bind the new
         PVCs.
-      - restore, drill - warn if ``latest`` skips a newer backup that has another
-        signing key.
       - restore, drill - both request the same volumes, in a size that the storage
         accepts.
+      - restore, drill - warn if ``latest`` skips a newer backup that has another
+        signing key.
       - upgrade - an update that adds a needed toleration is no longer rejected with
         ``nowhere_to_go``. An update or rollback that removes such a toleration is
         rejected.
       minor_changes:
-      - The tutorial runs on one small node without snapshots, with the variables
-        in ``docs/laptop.yml``, and includes a restore.
+      - The variables in ``docs/laptop.yml`` fit a cluster on one small node without
+        snapshots.
       - '``make demo`` and ``make test`` work on stock Debian 12, with systemd, cgroup
         v2, ``sudo`` and Docker. They list all problems of the machine before they
         build anything, and download Go and Rust if necessary. ``make down`` restores
@@ -718,11 +744,8 @@ releases:
       - backup - uses restic and the source ``cold`` if ``pc_backup_repository`` is
         set and the storage has no VolumeSnapshotClass. A cold backup uses the log
         hold, so it works under load.
-      - backup, restore, drill - run faster. restic and rclone share one pod for each
-        volume, so ``seconds.restic`` and ``seconds.fill`` include the hashing of
-        the files. Four volumes are filled at a time instead of two, unless the namespace
-        has a ResourceQuota or the repository is a PVC. One Job reads all manifests
-        that ``latest`` needs.
+      - backup, restore, drill - run faster. ``seconds.restic`` and ``seconds.fill``
+        include the hashing of the files.
       - backup, status - warn with ``snapshots_on_nodes`` about snapshots that are
         lost with their node. ``pc_delete_kept`` names the backups that depend on
         a volume.
@@ -755,16 +778,13 @@ releases:
         has been deleted. A member whose data folder has been deleted is not Ready.
       release_summary: '``deploy`` works on a default StorageClass, and backups work
         under load on storage without snapshots, such as ``local-path``. After the
-        loss
-
-        of the Kubernetes cluster, a restic repository alone can bring the service
+        loss of the Kubernetes cluster, a restic repository alone can bring the service
         back. Expired sessions no longer make a healthy cluster fail its checks.
 
 
         **If your provisioner names folders after PVCs, as minikube''s does, upgrade
-        before you restore**: a repeated restore could erase the running
-
-        members'' data. To upgrade from 0.5.0 or earlier, follow ``docs/docsite/rst/collection_upgrade.rst``.
+        before you restore**: a repeated restore could erase the running members''
+        data.
 
         '
     fragments:
