@@ -90,7 +90,7 @@ def test_broker_installed_as_documented_rejects_default_passwords_and_logs_no_se
 def test_a_qos_1_subscription_to_a_retained_message_delays_other_subscribers(
     broker: Broker, row: RecordFigure
 ) -> None:
-    """A fault of the server that ``server_versions.rst`` describes. No member is disturbed here."""
+    """A fault of the server that ``limits.rst`` describes. No member is disturbed here."""
     with broker.connect() as publisher, broker.connect() as subscriber:
         subscriber.subscribe("delay/live")
 

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The script that ``server_versions.rst`` names reproduces the server's defect without this collection."""
+"""The script that ``limits.rst`` names reproduces the server's defect without this collection."""
 
 from __future__ import annotations
 
@@ -54,4 +54,4 @@ def test_bug_reproduction_script_shows_a_suspended_member_reaching_the_log_index
     assert applied >= written and stored == written and members[2] == members[1]
     frozen_applied, frozen_stored, _written = members[3]
     assert frozen_applied == applied
-    assert frozen_stored < written, "the defect is gone: update server_versions.rst and the profile"
+    assert frozen_stored < written, "the defect is gone: update limits.rst and the profile"
