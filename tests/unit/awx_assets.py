@@ -21,7 +21,7 @@ from .awx import BASE, ENDPOINTS, FakeAwx, Object
 ROOT = pathlib.Path(__file__).parents[2]
 ASSETS = (ROOT / "docs/awx/assets.yml").read_text(encoding="utf-8")
 SCHEDULES = (ROOT / "docs/awx/schedules.yml").read_text(encoding="utf-8")
-GUIDE = (ROOT / "docs/docsite/rst/awx.rst").read_text(encoding="utf-8")
+GUIDE = (ROOT / "docs/docsite/rst/automation.rst").read_text(encoding="utf-8")
 PLAYBOOKS = {f"playbooks/{p.name}": p.stem for p in (ROOT / "playbooks").glob("*.yml")}
 
 

@@ -33,7 +33,7 @@ MAPPING = load_yaml("playbooks/vars/names.yml")
 TEXTS = [each.text for each in list_message_texts()]
 ADVISED = sorted({*re.findall(r"\bpc_\w+", " ".join(TEXTS))} & OptionTable().variables.keys())
 INVENTORY_VARIABLES = {
-    *re.findall(r"``(pc_\w+)``", "".join(re.findall(r"(?s)\nInventory variables\n-+\n(.*?)\n-{4}", GUIDE)))
+    *re.findall(r"``(pc_\w+)``", "".join(re.findall(r"(?s)\nInventory variables\n~+\n(.*?)\n~{4}", GUIDE)))
 }
 USED_BY_PLAYBOOK = {each: unused_variables.list_used_variables(each, MAPPING) for each in PLAYBOOKS.values()}
 SURVEYS = [*JOBS, *DATA["workflow_job_templates"]]

@@ -39,10 +39,7 @@ ORDERED_COMMANDS: list[tuple[str, str]] = [
     ("broker -e @cluster.yml -e pc_broker_action=restart", "other_profile"),
     ("broker -e pc_node_off=node-2", "set_missing"),
     ("broker -e pc_broker_message_retention=36h", "other_profile"),
-    *(
-        (f"broker -e pc_broker_action={name}", "other_profile")
-        for name in ("replace_password", "remove")
-    ),
+    *((f"broker -e pc_broker_action={name}", "other_profile") for name in ("replace_password", "remove")),
     ("status -e pc_status_probe=true", ""),
     ("status", ""),
     ("status -e @cluster.yml", ""),

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The ignore rules and the Velero procedure of gitops.rst. kubectl takes the place of the controllers."""
+"""The ignore rules and the Velero procedure of automation.rst. kubectl imitates the controllers."""
 
 from __future__ import annotations
 
@@ -233,7 +233,7 @@ def test_the_velero_procedure_ends_with_a_healthy_cluster_and_its_data(cluster: 
     )
     pod_uids = [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals]
 
-    accepted = cluster.play("recover", *shlex.split(read_console_blocks("gitops")[-1][0])[2:])
+    accepted = cluster.play("recover", *shlex.split(read_console_blocks("automation")[-1][0])[2:])
     assert accepted.exit_code == 0, accepted.output
     wait_healthy(cluster)
     assert [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals] == pod_uids

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read the ignore rules of gitops.rst, and record what happens to the objects of a namespace."""
+"""Read the ignore rules of automation.rst, and record what happens to the objects of a namespace."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ import yaml
 from tests.integration.support.cluster import WATCH_QUERY, Object
 from tests.support.documented import RST
 
-PAGE = (RST / "gitops.rst").read_text()
+PAGE = (RST / "automation.rst").read_text()
 OWN_ANNOTATIONS = "/metadata/annotations/placement-center.robustmq.io~1"
 SERVER_METADATA = ("uid", "resourceVersion", "generation", "creationTimestamp", "managedFields")
 WATCHED_APIS = {
@@ -36,7 +36,7 @@ Rules = dict[ObjectKey, list[str]]
 
 def read_ignore_rules() -> tuple[Rules, Rules]:
     """Return the JSON pointers that the page ignores for each object, for Argo CD and for Flux."""
-    blocks = re.findall(r"code-block:: yaml\n\n((?: {4}.*\n)+)", PAGE)
+    blocks = re.findall(r"code-block:: yaml\n\n( {4}spec:\n(?: {4}.*\n)+)", PAGE)
     argo, flux = (yaml.safe_load(textwrap.dedent(block))["spec"] for block in blocks)
     assert "RespectIgnoreDifferences=true" in argo["syncPolicy"]["syncOptions"]
 
@@ -51,7 +51,7 @@ def read_ignore_rules() -> tuple[Rules, Rules]:
 
 def read_playbooks_that_need_suspension() -> list[str]:
     """Return the playbooks for which the page asks to suspend the controller."""
-    (sentence,) = re.findall(r"When to suspend the controller\n-+\n([^.]+)\.", PAGE)
+    (sentence,) = re.findall(r"When to suspend the controller\n~+\n([^.]+)\.", PAGE)
     return re.findall(r"``(\w+)``", sentence)
 
 

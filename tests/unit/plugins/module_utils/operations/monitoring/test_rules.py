@@ -547,7 +547,7 @@ def test_dashboard_stat_panels_show_the_newest_value_in_the_colour_of_its_severi
 
 
 def test_metric_labels_that_monitoring_queries_expect_match_the_labels_in_the_metrics_documentation() -> None:
-    cells = re.findall(r"\* - ``\w+``\n     - (``.*)", (ROOT / "docs/docsite/rst/metrics.rst").read_text())
+    cells = re.findall(r"``\w+\{([\w,]+)\}``", (ROOT / "docs/docsite/rst/alerts.rst").read_text())
     assert set(re.findall(r"\w+", " ".join(cells))) == set(SAMPLE_LABELS) - {"exported_pod"}
 
 
@@ -579,7 +579,7 @@ def test_every_alert_names_its_runbook_section() -> None:
         assert "runbook_url" not in rule["annotations"]
         ((heading, page),) = re.findall(r"^Section (\w+) in (\S+) ", rule["annotations"]["runbook"])
         assert heading == rule["alert"]
-        section = (ROOT / page).read_text().split(f"\n{heading}\n---")[1]
+        section = (ROOT / page).read_text().split(f"\n{heading}\n~~~")[1]
         assert (
             f"{rule['labels']['severity'].capitalize()}, after {rule['for'][:-1]} minutes." in section[:100]
         )

@@ -163,6 +163,7 @@ def test_prometheus_output_escapes_label_values_and_declares_each_metric_type_on
     assert text.count("# TYPE placement_center_healthy ") == 1 and text.endswith("# EOF\n")
 
 
-def test_the_manual_lists_every_metric_with_its_description():
-    page = (pathlib.Path(__file__).parents[6] / "docs/docsite/rst/metrics.rst").read_text()
-    assert dict(re.findall(r"\* - ``(\w+)``\n +-.*\n +- (.+)", page)) == metrics.DESCRIPTIONS
+def test_the_manual_lists_every_metric_once():
+    page = (pathlib.Path(__file__).parents[6] / "docs/docsite/rst/alerts.rst").read_text()
+    listing = page.partition("in braces:\n\n")[2].partition("\n\n")[0]
+    assert sorted(re.findall(r"``(\w+)", listing)) == sorted(metrics.DESCRIPTIONS)
