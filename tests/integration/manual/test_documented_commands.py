@@ -149,6 +149,7 @@ UNDOCUMENTED_COMMANDS = {
     "report -e pc_receipt_files=receipt.json -e pc_report_backups=false",
     "report -e pc_receipts=update-1a2b3c",
     "report -e pc_report_dest=/var/tmp/reports",
+    "status -e @cluster.yml",
     "status -e pc_status_probe=true",
     f"upgrade -e {IMAGE}:0.4.0",
     f"upgrade -e {IMAGE}:0.4.0 --check",
