@@ -52,7 +52,7 @@ codes:
     hint: >-
       Read the member's log. If you use a service mesh, check whether it enforces strict mTLS, which also causes closed connections.
     details: |
-      With Istio in ``STRICT`` mTLS mode, exclude the members' ports from the mesh (:doc:`security`).
+      With Istio in ``STRICT`` mTLS mode, exclude the members' ports from the mesh (:doc:`platforms`).
   garbled:
     meaning: |
       The member answered, but not in the format that the cluster's server profile expects.

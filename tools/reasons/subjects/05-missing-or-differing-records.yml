@@ -71,4 +71,4 @@ codes:
       If you turned off the comparison of the members' records with ``pc_content``, unset that variable. Otherwise run the playbook again. If a member still
       cannot list its records, read that member's log.
     details: |
-      See also :doc:`layouts`.
+      See also "Write rate limits" in :doc:`upgrade`.

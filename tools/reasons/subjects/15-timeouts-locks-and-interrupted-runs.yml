@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 title: Timeouts, locks and interrupted runs
 introduction: |
-  An operation that changes the cluster first takes a lock, the Lease ``NAME-operation``. :doc:`status` explains how operations wait and resume.
+  An operation that changes the cluster first takes a lock, the Lease ``NAME-operation``. :doc:`troubleshooting` shows how to continue a killed run.
 codes:
   operation_running:
     meaning: |

@@ -16,7 +16,7 @@ codes:
   log_window:
     meaning: |
       The write rate is too high to stop a member. The member would miss more entries than the raft log keeps, and this server's raft snapshots would
-      not bring them back (see :doc:`limits` and :doc:`layouts`).
+      not bring them back (see :doc:`limits`, and "Write rate limits" in :doc:`upgrade`).
 
       If three copies of a volume are too old to catch up from, the replaced member stays stopped and the other members keep serving. A cold backup that has
       started is aborted while the stopped member can still catch up.

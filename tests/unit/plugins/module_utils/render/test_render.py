@@ -2,8 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Rendering of the Kubernetes objects.
 
-With default options, the objects equal the contract plus the additions in ``ADDED``. The role's README lists
-the same additions.
+With default options, the objects equal the contract plus the additions in ``ADDED``.
 """
 
 from __future__ import annotations
