@@ -45,7 +45,7 @@ def read_placement_warnings(members):
 
 
 def replace_pod(members, ordinal):
-    """Delete a member's pod, and wait until the new pod's script has acted."""
+    """Delete a member's pod, and wait until the new pod's agent has acted."""
     pod = (f"pod/{NAME}-{ordinal}", "-n", members.namespace)
     kubectl("delete", *pod)
     wait_until(lambda: "engine role: removed" in kubectl("logs", *pod, check=False), seconds=120, pause=1)

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the scripts in the broker's pod do about unusable topics, many clients and failing syncs."""
+"""What the broker's agent does about unusable topics, many clients and failing syncs."""
 
 import time
 
@@ -14,7 +14,7 @@ from tests.integration.support.members.topic_records import create_topic_without
 from tests.integration.support.members.volume_guard import deploy_and_expect_new_guard
 from tests.integration.support.playbooks import releases
 from tests.integration.support.playbooks.health_cases import read_member_ip
-from tests.real.support import script_stress
+from tests.real.support import agent_stress
 from tests.real.support.broker import POD, ManagedBroker
 
 from .support import assert_messages_kept, deploy_with_messages, read_pod_uids, run_status
@@ -56,28 +56,27 @@ def test_broker_pod_repairs_a_topic_without_a_shard_while_a_member_is_down_and_k
     assert "topic_unusable" not in run_status(members)["codes"]
 
 
-def test_broker_of_release_0_5_0_gets_the_new_scripts_only_at_the_restart_that_status_advises(
-    members, tmp_path
-):
+def test_broker_of_release_0_5_0_gets_the_agent_at_the_restart_that_status_advises(members, tmp_path):
     members.env = releases.install_release(releases.SIXTH, tmp_path)
     broker = deploy_with_messages(members)
-    members.env, pods = {}, read_pod_uids(members)
-    members.play_successfully("broker")  # records the users and the certificate
-    assert read_pod_uids(members) == pods
+    members.env = {}
     deploy_and_expect_new_guard(members)
     assert "pc_broker_action=restart" in break_topic(members, broker)["output"]
     members.play_successfully("restart", pc_ordinal=3, pc_write_probe=False)  # the topic blocks no operation
 
     members.play_successfully("broker", pc_broker_action="restart")
     wait_for_repair(members, broker)
-    script_stress.check_status_reports_failing_syncs(broker)
+    agent_stress.check_status_reports_failing_syncs(broker)
+    pods = read_pod_uids(members)
+    members.play_successfully("broker")  # records the users and the certificate
+    assert read_pod_uids(members) == pods
     assert members.play_successfully("broker").changed == 0
 
 
 def test_broker_with_1000_clients_keeps_syncing_and_is_restarted_only_when_it_is_frozen(members):
     members.play_successfully("deploy")
     broker = ManagedBroker.deploy(members)
-    assert script_stress.measure_sync_gap_with_full_accept_queue(broker) <= 2
+    assert agent_stress.measure_sync_gap_with_full_accept_queue(broker) <= 2
     for is_full in (False, True):
-        print(script_stress.measure_restart_of_frozen_server(broker, is_full))
+        print(agent_stress.measure_restart_of_frozen_server(broker, is_full))
     broker.assert_delivers()

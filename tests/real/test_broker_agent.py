@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The scripts in the broker's pod, with last wills on new topics and with 1,000 clients."""
+"""The broker's agent, with last wills on new topics and with 1,000 clients."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ import pytest
 from tests.integration.broker.support import run_status, wait_for_payloads
 from tests.integration.support.cluster import kubectl
 from tests.integration.support.members import unplanned
-from tests.real.support import script_stress
+from tests.real.support import agent_stress
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.mqtt import SUCCESS, Connection
 from tests.real.support.raw_mqtt import RawClient
@@ -79,7 +79,7 @@ def test_every_topic_that_a_last_will_has_created_soon_works_and_keeps_its_messa
 
 
 def test_syncing_continues_in_a_reconnect_storm_and_status_reports_failing_syncs(broker, row):
-    script_stress.raise_own_file_limit()
+    agent_stress.raise_own_file_limit()
     address, login, deadline = broker.address, broker.superuser, time.monotonic() + STORM_SECONDS
 
     def keep_reconnecting(number):
@@ -91,16 +91,16 @@ def test_syncing_continues_in_a_reconnect_storm_and_status_reports_failing_syncs
         return count
 
     broker.assert_delivers("storm")
-    with script_stress.SyncWatch(broker) as watch, ThreadPoolExecutor(script_stress.CLIENT_COUNT) as pool:
-        count = sum(pool.map(keep_reconnecting, range(script_stress.CLIENT_COUNT)))
-    blocked_seconds = script_stress.measure_sync_gap_with_full_accept_queue(broker)
+    with agent_stress.SyncWatch(broker) as watch, ThreadPoolExecutor(agent_stress.CLIENT_COUNT) as pool:
+        count = sum(pool.map(keep_reconnecting, range(agent_stress.CLIENT_COUNT)))
+    blocked_seconds = agent_stress.measure_sync_gap_with_full_accept_queue(broker)
     row("longest time without a sync", f"{watch.longest_seconds:.1f} s during {count} connections")
     row("with a full accept queue", f"{blocked_seconds:.1f} s")
     assert count and max(watch.longest_seconds, blocked_seconds) <= 2
-    script_stress.check_status_reports_failing_syncs(broker)
+    agent_stress.check_status_reports_failing_syncs(broker)
 
 
 @pytest.mark.parametrize("is_full", [False, True], ids=["low soft limit", "all files in use"])
 def test_frozen_broker_with_1000_clients_is_restarted(broker, row, is_full):
-    row("restarted after", f"{script_stress.measure_restart_of_frozen_server(broker, is_full):.0f} s")
+    row("restarted after", f"{agent_stress.measure_restart_of_frozen_server(broker, is_full):.0f} s")
     broker.assert_delivers()

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Puts the scripts in the broker's pod under stress, on the reference member or on a real server."""
+"""Puts the broker's agent under stress, on the reference member or on a real server."""
 
 from __future__ import annotations
 
