@@ -70,7 +70,9 @@ def build_topics(stored: t.Mapping[str, Topic], broker_id: int) -> t.Iterator[Ca
     yield CacheUpdate(Resource.SEGMENT, segment)
 
     topics = dict(stored)
-    if EVENTS in stored:  # the broker does not create a topic that it has in memory
+    # The broker does not create a topic that it has in memory. Its first write to a new topic could fail, and
+    # would count like a client's lost message.
+    if EVENTS in stored:
         topics = {name: stored[EVENTS]._replace(name=name) for name in STATISTICS} | topics
     for name, topic in topics.items():
         if name not in _READ_BY_OFFSET:

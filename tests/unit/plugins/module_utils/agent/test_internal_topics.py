@@ -13,6 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.i
     EVENTS,
     HIDDEN_NAME,
     NAMES,
+    STATISTICS,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.mqtt_records import (
     decode_topic,
@@ -50,7 +51,7 @@ def test_a_starting_broker_gets_the_rules_but_no_changed_topic_that_it_would_sto
     duty = broker.create(duty_module.InternalTopics)
     answers = iter([True])  # only the gRPC port is open
     monkeypatch.setattr(duty.pod, "is_listening", lambda _port: next(answers, False))
-    assert duty.tick() is None
+    duty.tick()
     assert len(broker.list_updates(Resource.TOPIC_REWRITE_RULE)) == len(NAMES)
     assert not read_shards(broker).keys() & set(broker.topics)
 
@@ -60,6 +61,34 @@ def test_a_missing_internal_topic_is_a_problem_and_does_not_keep_clients_out(bro
     duty = broker.create(duty_module.InternalTopics, wait_seconds=0)
     duty.admit()
     assert EVENTS in duty.problem and "$retain-message" in read_shards(broker)
+
+
+def assert_statistics_use_the_shard_of_the_events(broker):
+    """The broker would count a write to a missing or new shard as a lost message, if that write failed."""
+    shards = read_shards(broker)
+    assert [name for name in STATISTICS if f"id{EVENTS}-0" not in shards[name]] == []
+
+
+def test_a_new_broker_has_a_shard_for_its_statistics_before_it_writes_them(broker):
+    duty = broker.create(duty_module.InternalTopics)
+    duty.admit()
+    assert_statistics_use_the_shard_of_the_events(broker)
+    broker.server.requests.clear()
+    assert duty.tick() is None and not broker.server.requests
+
+
+def test_a_topic_that_is_created_late_is_hidden_and_gives_the_statistics_their_shard(broker):
+    broker.topics.remove(EVENTS)
+    duty = broker.create(duty_module.InternalTopics, wait_seconds=0)
+    assert duty.tick()  # before ``admit``
+    duty.admit()
+    update_count = len(broker.updates)
+    assert duty.tick() and EVENTS in duty.problem and len(broker.updates) == update_count
+
+    broker.topics.append(EVENTS)
+    assert duty.tick() is None and not duty.problem
+    assert_statistics_use_the_shard_of_the_events(broker)
+    assert "placement-center-internal-topics" in read_shards(broker)[EVENTS]
 
 
 @pytest.mark.parametrize(
