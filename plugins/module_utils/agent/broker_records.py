@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import typing as t
 
@@ -31,9 +32,15 @@ def decode_readable(records: t.Iterable[bytes], decode: t.Callable[[bytes], T]) 
             continue
 
 
+@functools.cache
+def get_leaders(duty: Duty) -> Leaders:
+    """Return the duty's own list of the members. A change of the configuration restarts the broker."""
+    return Leaders.from_config(duty.pod.settings.config_file)
+
+
 def find_leader(duty: Duty, group: str) -> Endpoint:
     """Return the leader of a raft group, or raise CallFailed."""
-    return Leaders.from_config(duty.pod.settings.config_file).find(group)
+    return get_leaders(duty).find(group)
 
 
 def read_topics(duty: Duty, names: t.Sequence[str]) -> dict[str, Topic]:

@@ -20,7 +20,7 @@ def read_config(config_file: str) -> dict[str, t.Any]:
 
 
 class Leaders:
-    """Asks the members for their leaders, beginning with the member that answered last. Not thread-safe."""
+    """Asks the members for their leaders, beginning with the member that answered last."""
 
     def __init__(self, addresses: list[str]) -> None:
         self.addresses = addresses
@@ -42,6 +42,7 @@ class Leaders:
                     member.close()
                     member = Endpoint(view.nodes[view.leader])
                     member.read_status()  # followers keep naming a leader that hangs
+                # A new list, because another thread may be going through the old one.
                 self.addresses = [address, *(each for each in self.addresses if each != address)]
                 return member
         raise CallFailed(f"no_leader: no leader of raft group {group} answers")

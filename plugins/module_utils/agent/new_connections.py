@@ -38,10 +38,10 @@ class NewConnections:
         while True:
             processor_seconds = time.thread_time()
             with contextlib.suppress(CallFailed):
-                self._look()
+                self._check_sessions()
             time.sleep(max(POLL_SECONDS, REST_FACTOR * (time.thread_time() - processor_seconds)))
 
-    def _look(self) -> None:
+    def _check_sessions(self) -> None:
         leader, self._leader = self._leader or find_leader(self._duty, DATA), None
         view = leader.read_status().get(DATA)
         if view is None or view.leader != view.id:

@@ -24,9 +24,9 @@ from .duty import Duty
 from .grpc import CallFailed
 from .rules.crashed_sessions import compute_key, get_id_part
 
-LOOK_SECONDS = (0.5, 6.5, 21, 25)  # after the end of a connection
+CHECK_SECONDS = (0.5, 6.5, 21, 25)  # after the end of a connection
 RETURN_SECONDS = 2.0  # how late the duty can learn that a client has returned
-MAX_LOOKS = 4000  # that wait for their time
+MAX_CHECKS = 4000  # that wait for their time
 MAX_POSITIONS = 5000  # that are remembered
 DECOY_SECONDS = 90  # other clients can stall the broker's deliveries for 20 s each
 REST_FACTOR = 5  # the pause after reading the positions, relative to the processor time used
@@ -41,9 +41,9 @@ class _Position(t.NamedTuple):
 class _Absence:
     """The time from the end of a client's connection until its return."""
 
-    def __init__(self, last_look_at: float) -> None:
-        self.last_look_at = last_look_at
-        self.positions: list[_Position] | None = None  # None before the first look
+    def __init__(self, last_check_at: float) -> None:
+        self.last_check_at = last_check_at
+        self.positions: list[_Position] | None = None  # None before the first check
         self.ended_at = math.inf  # Unix seconds
 
 
@@ -53,17 +53,17 @@ class Redelivery:
     def __init__(self, duty: Duty) -> None:
         self._duty, self._broker = duty, duty.pod.connect(duty.pod.settings.http_port)
         self._changed = threading.Condition()
-        self._looks: list[tuple[float, str]] = []  # a heap of times and clients' keys
+        self._checks: list[tuple[float, str]] = []  # a heap of times and clients' keys
         self._absences: dict[str, _Absence] = {}
 
     def note_departure(self, key: str) -> None:
         """Begin to watch a client, unless too many others have just left."""
         with self._changed:
-            if len(self._looks) < MAX_LOOKS:
+            if len(self._checks) < MAX_CHECKS:
                 now = time.monotonic()
-                self._absences[key] = _Absence(now + LOOK_SECONDS[-1])
-                for seconds in LOOK_SECONDS:
-                    heapq.heappush(self._looks, (now + seconds, key))
+                self._absences[key] = _Absence(now + CHECK_SECONDS[-1])
+                for seconds in CHECK_SECONDS:
+                    heapq.heappush(self._checks, (now + seconds, key))
                 self._changed.notify()
 
     def note_return(self, key: str, returned_at: float) -> None:
@@ -72,25 +72,25 @@ class Redelivery:
             absence.ended_at = min(absence.ended_at, returned_at)
 
     def run(self) -> None:
-        """Look at each client when that is due. Never returns."""
+        """Check each client when that is due. Never returns."""
         while True:
             with self._changed:
-                while not self._looks or self._looks[0][0] > time.monotonic():
-                    self._changed.wait(self._looks[0][0] - time.monotonic() if self._looks else None)
-                due_at, key = heapq.heappop(self._looks)
+                while not self._checks or self._checks[0][0] > time.monotonic():
+                    self._changed.wait(self._checks[0][0] - time.monotonic() if self._checks else None)
+                due_at, key = heapq.heappop(self._checks)
                 absence = self._absences.get(key)
             processor_seconds = time.thread_time()
             try:
                 if absence and absence.ended_at == math.inf:
-                    self._look(key, absence)
+                    self._check(key, absence)
             except (CallFailed, ValueError, LookupError, TypeError):
                 self._duty.counters["position_unknown"] += 1
             with self._changed:
-                if key in self._absences and self._absences[key].last_look_at <= due_at:
+                if key in self._absences and self._absences[key].last_check_at <= due_at:
                     del self._absences[key]
             time.sleep(REST_FACTOR * (time.thread_time() - processor_seconds))
 
-    def _look(self, key: str, absence: _Absence) -> None:
+    def _check(self, key: str, absence: _Absence) -> None:
         if absence.positions is None:
             with self._changed:
                 room = MAX_POSITIONS - sum(len(each.positions or ()) for each in self._absences.values())

@@ -10,6 +10,7 @@ import pathlib
 import typing as t
 
 from ...server import cache_updates
+from ...server.duties import BROKER_PROBE
 from ...server.protocol import GrpcCall, encode_frame
 from ..duty import Duty
 from ..grpc import CallFailed, NoAnswer
@@ -23,7 +24,7 @@ EMPTY_UPDATE = GrpcCall(cache_updates.PATH, encode_frame(b""))
 class BrokerProbe(Duty):
     """Any reply to an empty update of the broker's cache shows that the broker is alive."""
 
-    name = "broker-probe"
+    name = BROKER_PROBE
 
     def admit(self) -> None:
         # The server replays its write-ahead files before it opens a port, and this probe would kill it.

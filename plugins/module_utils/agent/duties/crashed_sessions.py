@@ -38,7 +38,7 @@ WATCH_SECONDS = 30  # how long after a change the event of the client's return c
 ROUND_SECONDS = 0.3
 MAX_SINGLE_LOOKUPS = 100  # for more sessions, one list from raft is faster
 LIST_SECONDS, RAFT_RETRY_SECONDS = 60, 10
-EARLY_EVENTS = 500  # clients can connect before this duty's first look
+EARLY_EVENTS = 500  # clients can connect before this duty's first check
 REST_FACTOR = 100  # the pause after reading the sockets, relative to the processor time used
 
 

@@ -11,6 +11,7 @@ from __future__ import annotations
 import contextlib
 import time
 
+from ...server.duties import ENGINE_ROLE
 from ...server.engine_role import KEY, ON_BROKER, Registration, decode_registration
 from ...server.protocol import MalformedReply
 from ...server.shards import LIST_NODES
@@ -28,7 +29,7 @@ MAX_NODES = 1000
 class EngineRole(Duty):
     """Acts only while the playbooks' key is set, so a cluster without the managed broker stays as it is."""
 
-    name = "engine-role"
+    name = ENGINE_ROLE
     _hurry_until = 0.0
     _has_found_leader = False
     _has_registered = False  # True once this start of the server has certainly registered

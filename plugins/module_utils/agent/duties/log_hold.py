@@ -17,6 +17,7 @@ import pathlib
 import socket
 import time
 
+from ...server.duties import LOG_HOLD
 from ...server.log_hold import REQUEST_KEY, HoldLimits
 from ..duty import Duty, Pod
 from ..grpc import CallFailed, Endpoint
@@ -35,7 +36,7 @@ class LogHold(Duty):
     Those threads call no server. They end the hold if ``tick`` stops deciding, or if their own work fails.
     """
 
-    name = "log-hold"
+    name = LOG_HOLD
 
     def __init__(self, pod: Pod, **limits: int) -> None:
         super().__init__(pod)

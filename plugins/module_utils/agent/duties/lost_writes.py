@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import os
 import threading
 import time
 
@@ -17,6 +16,7 @@ from ..volume.file_sync import FileSync, WritesLost
 from ..volume.offset_check import move_offsets
 from ..volume.shard_check import ShardCheck
 from ..volume.start_token import StartToken
+from ..volume_state import is_deleted
 
 # The server acknowledges a message before it is on disk. A power loss takes this time, and that of one sync.
 SYNC_SECONDS = 0.1
@@ -116,16 +116,9 @@ class LostWrites(Duty):
         has_stopped = is_stopping and (has_exited or not pod.is_listening(settings.mqtt_port))
         if not has_stopped and self._files.is_unchanged():
             return
-        self._is_deleted = _is_deleted(settings.data_dir)
+        self._is_deleted = is_deleted(settings.data_dir)
         self._files.sync_messages()
         if has_stopped:
             self._files.sync_all()
             self._token.mark_clean_stop()
             self._is_marked = True
-
-
-def _is_deleted(folder: str) -> bool:
-    try:
-        return os.stat(folder).st_nlink == 0  # a mount keeps a deleted folder
-    except FileNotFoundError:
-        return True

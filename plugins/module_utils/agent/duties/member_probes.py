@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import time
 
+from ...server.duties import MEMBER_PROBES
 from ..duty import Duty
 from ..grpc import CallFailed, NoAnswer
 from ..peers import read_peers, read_status
@@ -24,7 +25,7 @@ class MemberProbes(Duty):
     The readiness probe waits for a lagging member, so the probe's period delays no restart.
     """
 
-    name = "member-probes"
+    name = MEMBER_PROBES
     _has_caught_up = False
 
     def admit(self) -> None:

@@ -39,8 +39,8 @@ class MessageRetention(Duty):
         self._rounds_by_shard: dict[int, int] = {}  # by the hash of a shard's unique id
 
     def tick(self) -> float:
-        while not self.pod.admitted.is_set():  # until then, other duties send the stored shards
-            self.wait("the broker is starting", 1)
+        while not self.pod.admitted.wait(10):  # until then, other duties send the stored shards
+            self.report_progress()
         # The server has loaded the stored records when this port opens.
         if not self._has_seen_port:
             self.wait_for_port(self.pod.settings.mqtt_port, 1)

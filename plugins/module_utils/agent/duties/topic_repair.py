@@ -21,11 +21,11 @@ from ...server import duties, internal_topics, shard_records, shards
 from ...server.cache_updates import CacheUpdate, Resource
 from ...server.mqtt_records import StoredTopic, build_request, decode_stored_topic
 from ..broker_cache import update_cache
-from ..broker_records import decode_readable, find_leader
+from ..broker_records import decode_readable, find_leader, get_leaders
 from ..broker_topics import Names, compute_key, count_topics, read_shard_names
 from ..duty import Duty, Pod
 from ..grpc import CallFailed, Endpoint, NoAnswer
-from ..leaders import DATA, METADATA, Leaders
+from ..leaders import DATA, METADATA
 from ..losers_shards import LosersShards
 from ..peers import read_status
 from ..rules.topic_repair import ShardNames, Waits, is_read_in_order, list_shards_to_read
@@ -184,7 +184,7 @@ class TopicRepair(Duty):
         self, leader: Endpoint, missing: dict[str, StoredTopic]
     ) -> tuple[int, CallFailed | None]:
         """Create the shards that no member has. Return their number, and the error of a rejected one."""
-        for address in Leaders.from_config(self.pod.settings.config_file).addresses if missing else ():
+        for address in get_leaders(self).addresses if missing else ():
             with contextlib.suppress(CallFailed):
                 member = Endpoint(address)
                 member.read_status()  # fails much sooner than a list if the member hangs

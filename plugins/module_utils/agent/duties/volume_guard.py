@@ -13,6 +13,7 @@ import itertools
 import pathlib
 import time
 
+from ...server.duties import VOLUME_GUARD
 from ..duty import Duty, Pod, Refusal
 from ..grpc import TIMEOUT_SECONDS
 from ..rules.volume_guard import EMPTY_VOLUME_EXIT_CODE, MEMBER_PERMIT_FILE, parse_peers
@@ -25,7 +26,7 @@ POLL_SECONDS = 0.2
 class VolumeGuard(Duty):
     """The permit is a file with any content. The guard must precede every duty that writes to the volume."""
 
-    name = "volume-guard"
+    name = VOLUME_GUARD
     is_guard = True
 
     def __init__(self, pod: Pod, permit_file: str = MEMBER_PERMIT_FILE) -> None:

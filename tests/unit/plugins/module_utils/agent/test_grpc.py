@@ -10,6 +10,13 @@ import tracemalloc
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.agent import grpc
+from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.broker_records import (
+    find_leader,
+    get_leaders,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.duties.internal_topics import (
+    InternalTopics,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.grpc import (
     CallFailed,
     Endpoint,
@@ -21,7 +28,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
     encode_frame,
 )
 
-from .agent_process import find_free_port
+from .agent_process import create_duty, find_free_port
 from .fake_members import HANGS, TRAILER, build_stream, set_status
 
 CALL = GrpcCall("/service/Method", encode_frame(b""))
@@ -147,3 +154,12 @@ def test_leader_is_found_through_any_member_and_only_while_it_answers(servers):
     set_status(servers, 2, voters=(2, 3))  # the leader that it names has no address
     with pytest.raises(CallFailed, match="no_leader"):
         leaders.find(METADATA)
+
+
+def test_a_duty_reads_the_configuration_once_and_asks_the_last_answering_member_first(servers, tmp_path):
+    duty, config = create_duty(InternalTopics, tmp_path, find_free_port()), tmp_path / "config.toml"
+    second = f"127.0.0.1:{servers[2].server_port}"
+    config.write_text(f'{config.read_text()}2 = "{second}"\n')
+    leader = find_leader(duty, METADATA).address
+    config.unlink()
+    assert find_leader(duty, METADATA).address == leader and get_leaders(duty).addresses[0] == second

@@ -23,7 +23,7 @@ from .fake_broker import FakeBroker, build_list
 
 
 class DroppingBroker(FakeBroker):
-    """Moves the position from 5 to 8 after the first look at it."""
+    """Moves the position from 5 to 8 after the first check."""
 
     def __init__(self, server, folder):
         super().__init__(server, folder)
@@ -57,7 +57,7 @@ class DroppingBroker(FakeBroker):
 
 @pytest.fixture
 def broker(servers, tmp_path, monkeypatch):
-    for name, value in {"LOOK_SECONDS": (0, 0.1, 0.2), "RETURN_SECONDS": 0.5, "DECOY_SECONDS": 2}.items():
+    for name, value in {"CHECK_SECONDS": (0, 0.1, 0.2), "RETURN_SECONDS": 0.5, "DECOY_SECONDS": 2}.items():
         monkeypatch.setattr(redelivery, name, value)
     return DroppingBroker(servers[1], tmp_path)
 
