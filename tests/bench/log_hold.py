@@ -62,17 +62,14 @@ def measure_long_log(binary: str) -> None:
 
 
 def measure_cost(binary: str) -> None:
-    """Compare healthy clusters: the write rate, the log's length, and the agent's use of the machine."""
+    """Compare healthy clusters: the write rate and the log's length. ``agent_cost`` measures the agent."""
     for limits in (None, LIMITS, LIMITS, None):
         with ProcessCluster(binary, limits) as cluster:
             cluster.start_all()
-            before, _memory = _read_agent_usage(cluster)
             cluster.write(30, WRITES_PER_SECOND)
-            after, memory_kib = _read_agent_usage(cluster)
             print(
-                f"hold {bool(limits)}: {(after - before) / 30:.1%} of a core, {memory_kib} KiB,"
-                f" {_count_log_entries(cluster)} entries, offset {_time_offset_write():.1f} ms;"
-                f" at most {cluster.write(15):.0f} writes/s"
+                f"hold {bool(limits)}: {_count_log_entries(cluster)} entries,"
+                f" offset {_time_offset_write():.1f} ms; at most {cluster.write(15):.0f} writes/s"
             )
 
 
@@ -135,15 +132,6 @@ def _time_offset_write() -> float:
             print(f"an offset write failed: {error}")
         durations.append(1000 * (time.monotonic() - started_at))
     return statistics.median(durations)
-
-
-def _read_agent_usage(cluster: ProcessCluster) -> tuple[float, int]:
-    """Return the processor seconds and resident KiB of the first member's agent; zeros without the hold."""
-    if not cluster.limits:
-        return 0, 0
-    fields = Path(f"/proc/{cluster.processes[1].pid}/stat").read_text().rpartition(")")[2].split()
-    ticks, pages = sum(map(int, fields[11:13])), int(fields[21])
-    return ticks / os.sysconf("SC_CLK_TCK"), pages * os.sysconf("SC_PAGE_SIZE") // 1024
 
 
 def main() -> None:
