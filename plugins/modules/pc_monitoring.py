@@ -66,10 +66,10 @@ options:
     type: int
     default: 26
   proof_max_age:
-    description: Age of the last successful restore test at which an alert fires, in days. V(0) omits the
-      alert.
+    description:
+      - Age of the last successful restore test at which an alert fires, in days. V(0) omits the alert.
+      - If unset, the limit is 8 days, and applies once a restore test is scheduled or has passed.
     type: int
-    default: 8
   runbook_url:
     description:
       - Address at which you serve the manual's page of alerts. Each alert then links to its section of that
@@ -128,7 +128,7 @@ SPEC: dict[str, t.Any] = {
     "inventory_host": {"type": "str"},
     "http_clients": {"type": "list", "elements": "dict", "default": []},
     "backup_max_age": {"type": "int", "default": 26},
-    "proof_max_age": {"type": "int", "default": 8},
+    "proof_max_age": {"type": "int"},
     "runbook_url": {"type": "str"},
     "signing_key_file": {"type": "path"},
 }

@@ -1012,7 +1012,8 @@ variables:
     pc_proof_max_age:
       roles: [monitoring, status, upgrade]
       type: raw
-      description: Age of the last successful restore test at which an alert fires, in days. C(0) omits the alert.
+      description: Age of the last successful restore test at which an alert fires, in days. C(0) omits the alert. If unset, the limit is 8 days, and applies
+        once a restore test is scheduled or has passed.
       differences:
         - roles: [status]
           description: Warn if no restore test (C(drill)) passed within this many days. 0 turns the warning off.

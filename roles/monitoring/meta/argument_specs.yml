@@ -36,7 +36,9 @@ argument_specs:
         description: Age of the last successful backup at which an alert fires, in hours. C(0) omits the alert.
         type: raw
       monitoring_proof_max_age:
-        description: Age of the last successful restore test at which an alert fires, in days. C(0) omits the alert.
+        description: >-
+          Age of the last successful restore test at which an alert fires, in days. C(0) omits the alert. If unset, the limit is
+          8 days, and applies once a restore test is scheduled or has passed.
         type: raw
       monitoring_enabled:
         description: Whether the cluster is monitored. C(false) removes the monitoring objects and files.

@@ -23,7 +23,7 @@ def test_every_grafana_dashboard_panel_shows_data_for_a_cluster_under_load(
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
     deploy_cluster(cluster, pc_profile=cluster.profile, pc_image=image)
-    cluster.play_successfully("monitoring", pc_monitoring_dest=str(tmp_path))
+    cluster.play_successfully("monitoring", pc_monitoring_dest=str(tmp_path), pc_proof_max_age=8)
     create_backup(cluster)
     schedule_every_minute(cluster, "status")
 

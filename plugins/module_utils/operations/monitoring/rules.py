@@ -287,6 +287,10 @@ def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
         yield Alert("BackupTooOld", "critical", "15m", expression, f"no backup has succeeded in {hours} h.")
     if days := target.restore_test_max_age_days:
         expression = _query_too_old(target, "last-drill", days * DAY_SECONDS)
+        if not target.expects_restore_tests:
+            has_passed = target.select_lease("kube_lease_renew_time", "last-drill")
+            is_scheduled = target.select_cronjob("kube_cronjob_status_active", "drill")
+            expression = f"({expression}) and on () ({_any_of(has_passed, is_scheduled)})"
         summary = f"no restore test has passed in {days} day(s)."
         yield Alert("RestoreTestTooOld", "warning", "15m", expression, summary)
 

@@ -36,6 +36,8 @@ from .selection import warn_about_blocked_scrapers
 from .selection_run import label_for_prometheus
 from .target import Target
 
+RESTORE_TEST_DAYS = 8  # the default age limit, which allows for a weekly schedule
+
 
 def run_monitoring(ctx: ModuleContext) -> Object:
     """Return the result of ``pc_monitoring``."""
@@ -130,8 +132,8 @@ def _warn_about_unscheduled_status(ctx: ModuleContext) -> list[str]:
         return []
     warning = (
         "No CronJob runs the status playbook, whose metrics most alerts need. Unless AWX or cron runs it"
-        " every hour, add status to pc_schedules, and run the schedule playbook. Without those metrics, the alert"
-        " PlacementCenterMonitoringSilent fires."
+        " every hour, add status to pc_schedules, and run the schedule playbook. Without those metrics, the"
+        " alert PlacementCenterMonitoringSilent fires."
     )
     return [warning]
 
@@ -165,6 +167,7 @@ def _build_target(ctx: ModuleContext, statefulset: Object, profile: Profile) -> 
     ports = profile.find_container(spec["template"]["spec"]).get("ports") or ()
     port_names = [port.get("name") for port in ports if port["containerPort"] == profile.http_port]
     templates = tuple(template["metadata"]["name"] for template in spec.get("volumeClaimTemplates") or ())
+    restore_test_days = ctx.params["proof_max_age"]
     return Target(
         namespace=ctx.namespace,
         name=ctx.name,
@@ -173,7 +176,8 @@ def _build_target(ctx: ModuleContext, statefulset: Object, profile: Profile) -> 
         metrics_path=profile.metrics_path,
         metrics_port_name=next(filter(None, port_names), "http"),
         backup_max_age_hours=ctx.params["backup_max_age"],
-        restore_test_max_age_days=ctx.params["proof_max_age"],
+        restore_test_max_age_days=RESTORE_TEST_DAYS if restore_test_days is None else restore_test_days,
+        expects_restore_tests=restore_test_days is not None,
         runbook_url=parse_runbook_url(ctx.params["runbook_url"]),
         inventory_host=ctx.params["inventory_host"] or "",
         broker_pvc=_find_broker_pvc_name(ctx) if has_message_storage(profile) else "",

@@ -42,6 +42,7 @@ class Target:
     runbook_url: str = ""  # the address of the manual's page of alerts; empty if it has none
     inventory_host: str = ""  # set if a cluster in another Kubernetes cluster has the same names
     broker_pvc: str = ""  # empty if the server cannot have a managed broker
+    expects_restore_tests: bool = False  # even if none is scheduled and none has ever passed
 
     def select(self, metric: str, *matchers: str) -> str:
         """Return a selector for a metric that has the labels ``namespace`` and ``statefulset``."""

@@ -15,9 +15,9 @@ from tests.integration.support.services.monitoring import Monitoring
 def set_up_monitoring(cluster: Cluster, folder: pathlib.Path, **variables: t.Any) -> Monitoring:
     """Run the ``monitoring`` playbook, and return the programs that use its files, not yet started.
 
-    The alerts about the age of backups and restore tests are off, unless ``variables`` sets their limits.
+    The alert about the age of backups is off, unless ``variables`` sets its limit.
     """
-    defaults = {"pc_backup_max_age": 0, "pc_proof_max_age": 0}
+    defaults = {"pc_backup_max_age": 0}
     cluster.play_successfully("monitoring", pc_monitoring_dest=str(folder), **defaults | variables)
     return Monitoring(cluster.namespace, folder)
 

@@ -287,7 +287,11 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
     "another cluster nears its memory limit": (use_memory("pc-b-1", 90), ""),
     "old backup": ({BACKUP: always(-24 * HOUR)}, "BackupTooOld"),
     "backup just young enough": ({BACKUP: always(-23 * HOUR)}, ""),
-    "never backed up": ({BACKUP: always(None), DRILL: always(None)}, "BackupTooOld RestoreTestTooOld"),
+    "never backed up": ({BACKUP: always(None), DRILL: always(None)}, "BackupTooOld"),
+    "a scheduled restore test has never passed": (
+        {DRILL: always(None), ACTIVE.replace("backup", "drill"): always(0)},
+        "RestoreTestTooOld",
+    ),
     "incomplete backup": (
         {CHECKED_AT.replace("status_timestamp_seconds", "backup_complete"): always(0)},
         "BackupIncomplete",
