@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The broker's agent, with last wills on new topics and with 1,000 clients."""
+"""The broker's agent, with last wills, with topics that several clients create, and with 1,000 clients."""
 
 from __future__ import annotations
 
@@ -11,9 +11,12 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.agent import settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.grpc import Endpoint
 
 from tests.integration.broker.support import run_status, wait_for_payloads
 from tests.integration.support.cluster import kubectl
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import unplanned
 from tests.real.support import agent_stress
 from tests.real.support.broker import POD, ManagedBroker
@@ -31,11 +34,25 @@ def broker(members):
     return ManagedBroker.deploy(members)
 
 
-def test_every_topic_that_a_last_will_has_created_soon_works_and_keeps_its_messages_in_a_crash(
+def test_last_will_arrives_once(cluster, broker):
+    for pod in cluster.list_member_pods():
+        agent = Endpoint(f"{pod['status']['podIP']}:{settings.PORT}")
+        wait_until(lambda agent=agent: b"wills_left" in agent.get("/metrics"), seconds=120, pause=2)
+    wills = [("wills", str(number)) for number in range(20)]
+    with broker.connect() as watcher:
+        watcher.publish_until_accepted("wills", "first")
+        watcher.subscribe("wills")
+        for will in wills:
+            Connection(broker.address, broker.superuser, will=will).close()
+        wait_for_payloads(watcher, wills)
+        time.sleep(5)
+    assert len([each for each in watcher.received if each.payload != "first"]) == len(wills)
+
+
+def test_every_topic_that_several_clients_have_created_soon_works_and_keeps_its_messages_in_a_crash(
     cluster, broker, row
 ):
-    topics = [f"state/{number}" for number in range(200)]  # 1 in 15 needs a correction in the broker
-    address, login, accepted = broker.address, broker.superuser, []
+    topics, accepted = [f"state/{number}" for number in range(200)], []
     with broker.connect("away", keep_session=True) as client:
         client.subscribe("state/+")
 
@@ -44,15 +61,14 @@ def test_every_topic_that_a_last_will_has_created_soon_works_and_keeps_its_messa
         accepted.extend((topic, payload) for topic in names if topic not in refused)
         return refused
 
-    with broker.connect() as client:
+    with contextlib.ExitStack() as stack, ThreadPoolExecutor(4) as pool:
+        clients = [stack.enter_context(broker.connect()) for _number in range(4)]
         early_refusals = 0
-        for number, topic in enumerate(topics):
-            Connection(address, login, will=(topic, "gone")).close()
-            time.sleep(0.1)
-            early_refusals += len(publish(client, "1", topics[number - 3 : max(0, number - 2)]))
+        for topic in topics:
+            early_refusals += any(list(pool.map(publish, clients, ["1"] * 4, [[topic]] * 4)))
         assert early_refusals, "RobustMQ has fixed this defect"
         time.sleep(REPAIR_SECONDS)
-        assert publish(client, "2", topics) == []
+        assert publish(clients[0], "2", topics) == []
     assert not {"topic_unusable", "duty_failed"} & set(run_status(cluster)["codes"])
     log = kubectl("logs", POD, "-n", cluster.namespace)
 
@@ -64,7 +80,6 @@ def test_every_topic_that_a_last_will_has_created_soon_works_and_keeps_its_messa
         wait_for_payloads(client, accepted)
     for topic in topics:
         payloads = dict.fromkeys(each.payload for each in client.received if each.topic == topic)
-        payloads.pop("gone", None)
         assert list(payloads) == sorted(payloads), topic
 
     repairs = re.findall(r"created (\d+) shard\(s\), and corrected (\d+)", log)

@@ -163,7 +163,7 @@ def test_retained_last_will_and_qos_2_messages_arrive_while_the_first_member_is_
         for messages, options in ((plain, {}), (retained, {"retain": True}), (qos_2, {"qos": 2})):
             assert [client.publish(*message, **options) for message in messages] == [SUCCESS] * 6
         for number, will in enumerate(wills):  # a session that ends at once needs $delay-task-index
-            # All nodes send a will. If its topic is new, they race to create the topic and can lose the will.
+            # A will that creates its topic can be lost.
             client.publish_until_accepted(will[0], "online")
             Connection(broker.address, broker.superuser, keep_session=bool(number % 2), will=will).drop()
         wait_for_payloads(subscriber, plain + retained + qos_2 + wills)

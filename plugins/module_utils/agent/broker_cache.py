@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Puts records into the memory of the broker in this pod."""
+"""Puts records into the memory of the server in this pod."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The call ``UpdateCache``, which changes a record in one broker's memory and not in raft. Pure."""
+"""The call ``UpdateCache``, which changes a record in one node's memory and not in raft. Pure."""
 
 from __future__ import annotations
 

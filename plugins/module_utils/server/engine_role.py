@@ -10,7 +10,8 @@ from __future__ import annotations
 import typing as t
 
 from . import defaults, protocol
-from .mqtt_records import encode_string
+from .cache_updates import CacheUpdate, Resource
+from .mqtt_records import TENANT, Topic, encode_string, encode_topic
 from .profiles import Profile
 from .protocol import GrpcCall, MalformedReply
 from .shards import ByteReader
@@ -18,6 +19,7 @@ from .shards import ByteReader
 ROLE = "engine"
 # The members' duty acts only while this key has the value ON_BROKER.
 KEY, ON_BROKER, ON_ALL_NODES = "placement-center-messages", "on-broker", "on-all-nodes"
+LAST_WILLS = "$last-will-message"
 # A starting node creates those that are missing, so the first member creates all of them on itself.
 SYSTEM_TOPICS = frozenset(
     {
@@ -27,7 +29,7 @@ SYSTEM_TOPICS = frozenset(
         # The data group's leader writes here before it sends some last wills. The broker can still store the
         # topic: that write follows a call from the broker, and a member starts without the topic's node.
         "$delay-task-index",
-        "$last-will-message",
+        LAST_WILLS,
         "$retain-message",
         "$sys/qos2-inner-topic",
     }
@@ -80,6 +82,15 @@ def build_key_request(profile: Profile, is_on_broker: bool) -> GrpcCall:
     """Return the request that turns the members' duty on or off."""
     body = protocol.encode_kv_set_request(KEY, ON_BROKER if is_on_broker else ON_ALL_NODES)
     return GrpcCall(f"{profile.kv_service}/Set", body)
+
+
+def build_empty_last_wills() -> CacheUpdate:
+    """Return the update after which a node finds no last will, and therefore sends none.
+
+    Every node is asked to send every will. Their copies race to create the will's topic, and a loser deletes
+    the will. A member also keeps a lock while it calls the broker, which can freeze all of its gRPC calls.
+    """
+    return CacheUpdate(Resource.TOPIC, encode_topic(Topic("", TENANT, LAST_WILLS, False, 0, frozenset())))
 
 
 def explain_unsuitable_settings(settings: defaults.Settings) -> str:

@@ -67,6 +67,7 @@ fn routes(app: &Arc<App>) -> Router {
         table = table.merge(meta_routes(app));
     }
     if app.settings.shape == Shape::V0_4 {
+        let table = table.route(sessions::UPDATE_CACHE, method(app, sessions::update_cache));
         table.merge(shard_routes(app)).merge(broker_routes(app))
     } else {
         table.merge(center_routes(app))

@@ -1,9 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Removes the role ``engine`` from a member's registration, so that new topics go to the broker.
+"""Leaves new topics and last wills to the broker.
 
-A member needs that role to start, and registers it at every start, before its storage engine opens a port.
-The member still serves the shards that it has.
+The duty removes the role ``engine`` from the member's registration. A member needs that role to start, and
+registers it at every start, before its storage engine opens a port. The member still serves the shards that
+it has.
 """
 
 from __future__ import annotations
@@ -12,9 +13,10 @@ import contextlib
 import time
 
 from ...server.duties import ENGINE_ROLE
-from ...server.engine_role import KEY, ON_BROKER, Registration, decode_registration
+from ...server.engine_role import KEY, ON_BROKER, Registration, build_empty_last_wills, decode_registration
 from ...server.protocol import MalformedReply
 from ...server.shards import LIST_NODES
+from ..broker_cache import update_cache
 from ..duty import Duty
 from ..grpc import TIMEOUT_SECONDS, CallFailed, Endpoint
 from ..leaders import METADATA, Leaders
@@ -33,6 +35,7 @@ class EngineRole(Duty):
     _hurry_until = 0.0
     _has_found_leader = False
     _has_registered = False  # True once this start of the server has certainly registered
+    _has_only_raft_role = False
     _engine_port = 0
 
     def tick(self) -> float:
@@ -60,6 +63,10 @@ class EngineRole(Duty):
             return True
         self._has_registered = self._has_registered or self.pod.is_listening(self._engine_port)
         is_removed = self._remove_role(leader, own_id)
+        if self._has_registered and self._has_only_raft_role:
+            # This is repeated, because the member gets the stored record if the topic is created again.
+            update_cache(self, [build_empty_last_wills()])
+            self.counters["wills_left"] += 1
         if self._has_registered or not self._engine_port:
             return is_removed
         # Waiting for the engine's port would be too slow: it opens only after the engine has checked all
@@ -73,6 +80,7 @@ class EngineRole(Duty):
         """Return whether the member's registration was seen to need no change."""
         nodes, has_unknown_format = _list_nodes(leader)
         own = next((node for node in nodes if node.id == own_id), None)
+        self._has_only_raft_role = own is not None and own.roles == ("meta",)
         is_unreadable = has_unknown_format and not own
         self.set_problem("the member's registration has an unknown format" if is_unreadable else "")
         # Before its first registration, a member expects the port of another member.

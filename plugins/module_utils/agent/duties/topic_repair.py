@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Makes the broker use each topic's stored record, and creates the shards of that record. It deletes nothing.
 
-The server stores a topic and its shards in separate writes. Every node that sends a last will creates the
-topic, each with other shard names, and the last record wins. Two publishers can race in the same way. Then:
+The server stores a topic and its shards in separate writes. Two publishers, or two nodes that send a last
+will, can each create the topic with other shard names, and the last record wins. Then:
 
 - The stored record can name a shard that no node has created, so the topic refuses every message.
 - The broker can keep a loser's record, or get none. It then refuses every message too, or stores messages in

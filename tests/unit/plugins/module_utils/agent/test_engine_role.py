@@ -42,6 +42,7 @@ def leader(servers):
 
 @pytest.fixture
 def duty(servers, tmp_path):
+    servers[2].replies["UpdateCache"] = encode_frame(b"") + TRAILER
     return create_duty(engine_role.EngineRole, tmp_path, servers[2].server_port)
 
 
@@ -62,6 +63,31 @@ def test_role_is_removed_whenever_it_returns_and_checks_are_rare_once_the_engine
         leader.own = [with_role]
         assert [duty.tick(), duty.tick()] == [0.1, engine_role.IDLE_SECONDS]
     assert leader.registered == [encode_frame(encode_message_field(1, without))] * 2
+
+
+@pytest.mark.parametrize(
+    "key, roles, is_started, sends_wills",
+    [
+        (b"on-broker", ("meta",), True, False),
+        (b"on-broker", ("meta",), False, True),  # the start would load the stored record over the change
+        (b"on-all-nodes", ("meta",), True, True),
+        (b"on-broker", ("meta", "broker"), True, True),
+    ],
+)
+def test_started_member_without_clients_leaves_last_wills_to_the_broker(
+    servers, leader, duty, key, roles, is_started, sends_wills
+):
+    with socket.socket() as engine:
+        engine.bind(("127.0.0.1", 0))
+        if is_started:
+            engine.listen()
+        servers[1].replies["Get"] = build_stream([key])
+        leader.own = [build_record(roles=roles, engine_port=engine.getsockname()[1])]
+        duty.tick()
+        duty.tick()
+    updates = [body for method, body in servers[2].requests if method == "UpdateCache"]
+    assert (not updates) == sends_wills
+    assert all(b"$last-will-message" in body for body in updates)
 
 
 @pytest.mark.parametrize(
