@@ -85,7 +85,9 @@ class BrokerObjects:
     def build_headless_service(self, has_fixed_address: bool) -> Object:
         """Return the Service that gives the pod its DNS name. A fixed address comes from its Endpoints."""
         spec: Object = {"clusterIP": "None", "publishNotReadyAddresses": True}
-        if not has_fixed_address:
+        if has_fixed_address:  # without a selector, the default is dual-stack, and no selector could return
+            spec["ipFamilyPolicy"] = "SingleStack"
+        else:
             spec["selector"] = self.selector
         return self._build("v1", "Service", f"{self.settings.name}-headless", spec=spec)
 
