@@ -35,9 +35,13 @@ def broker(members):
 
 
 def test_last_will_arrives_once(cluster, broker):
-    for pod in cluster.list_member_pods():
-        agent = Endpoint(f"{pod['status']['podIP']}:{settings.PORT}")
-        wait_until(lambda agent=agent: b"wills_left" in agent.get("/metrics"), seconds=120, pause=2)
+    agents = [Endpoint(f"{pod['status']['podIP']}:{settings.PORT}") for pod in cluster.list_member_pods()]
+
+    def read_counts():
+        return [re.findall(rb'wills_left"} (\d+)', agent.get("/metrics")) for agent in agents]
+
+    before = read_counts()  # a first deployment of the broker creates the topic of the wills again
+    wait_until(lambda: all(old != new for old, new in zip(before, read_counts())), seconds=120, pause=2)
     wills = [("wills", str(number)) for number in range(20)]
     with broker.connect() as watcher:
         watcher.publish_until_accepted("wills", "first")
