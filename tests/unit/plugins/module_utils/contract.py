@@ -94,7 +94,7 @@ CONTRACT_SET: Object = {
     },
 }
 
-# All fields that the collection adds to CONTRACT_SET. roles/statefulset/README.md explains the pod's settings.
+# All fields that the collection adds to CONTRACT_SET. roles/statefulset/README.md explains them.
 ADDED: Object = {
     "metadata": {"annotations": {"placement-center.robustmq.io/profile": "contract"}},
     "spec": {
