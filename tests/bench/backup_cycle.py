@@ -149,7 +149,10 @@ def _time_restic_by_hand(cluster: Cluster, repository: str) -> tuple[float, floa
     backup_seconds = time_restic_pod(cluster, repository, pvcs, *BACKUP_ARGUMENTS, "/member", "/broker")
     backup_runs.create_pvc(cluster, "by-hand", "20Gi")
     arguments = ("restore", "latest", "--target", "/data")
-    return backup_seconds, time_restic_pod(cluster, repository, {"data": "by-hand"}, *arguments)
+    restore_seconds = time_restic_pod(cluster, repository, {"data": "by-hand"}, *arguments)
+    # A finished pod that names a PVC would block the restore.
+    kubectl("delete", "pods", "--field-selector=status.phase=Succeeded", "-n", cluster.namespace)
+    return backup_seconds, restore_seconds
 
 
 def measure_aged_backup(namespace: str, rounds: int) -> t.Iterator[bool]:
