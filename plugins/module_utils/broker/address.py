@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Gives the broker a fixed address, in the way that ``render.member_services`` describes for the members.
 
-A subscription, a new topic and a disconnect take effect only when a member tells the broker. A member drops
-that update if a DNS cache still has the address of the broker's previous pod.
+A subscription, a new topic and a disconnect take effect only when a member sends the broker an update.
+A member drops that update if a DNS cache still has the address of the broker's previous pod.
 """
 
 from __future__ import annotations
