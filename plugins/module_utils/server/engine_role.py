@@ -14,12 +14,11 @@ from .cache_updates import CacheUpdate, Resource
 from .mqtt_records import TENANT, Topic, encode_string, encode_topic
 from .profiles import Profile
 from .protocol import GrpcCall, MalformedReply
-from .shards import ByteReader
+from .shards import LAST_WILLS, RETAINED_MESSAGES, ByteReader
 
 ROLE = "engine"
 # The members' duty acts only while this key has the value ON_BROKER.
 KEY, ON_BROKER, ON_ALL_NODES = "placement-center-messages", "on-broker", "on-all-nodes"
-LAST_WILLS = "$last-will-message"
 # A starting node creates those that are missing, so the first member creates all of them on itself.
 SYSTEM_TOPICS = frozenset(
     {
@@ -30,7 +29,7 @@ SYSTEM_TOPICS = frozenset(
         # topic: that write follows a call from the broker, and a member starts without the topic's node.
         "$delay-task-index",
         LAST_WILLS,
-        "$retain-message",
+        RETAINED_MESSAGES,
         "$sys/qos2-inner-topic",
     }
 )

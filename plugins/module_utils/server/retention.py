@@ -16,13 +16,12 @@ from . import protocol
 from .mqtt_records import TENANT, build_request, encode_string
 from .profiles import Profile
 from .protocol import GrpcCall
-from .shards import STORAGE_ROCKSDB
+from .shards import LAST_WILLS, RETAINED_MESSAGES, STORAGE_ROCKSDB
 
 DEFAULT_SECONDS = MAX_RETENTION_SECONDS
 UNLIMITED_SECONDS = 100 * 365 * 86400
 KEY = "placement-center-retention"
-# These system topics store the retained messages and the last wills.
-PERMANENT_TOPICS = ("$retain-message", "$last-will-message")
+PERMANENT_TOPICS = (RETAINED_MESSAGES, LAST_WILLS)
 _VALUE = re.compile(rb"seconds=([1-9][0-9]{2,5});")
 _SOURCE_SYSTEM = 0
 

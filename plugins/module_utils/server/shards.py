@@ -33,10 +33,9 @@ LIST_NODES = protocol.GrpcCall("/meta.service.common.MetaServiceService/NodeList
 # All topics that the client probe may ever create. Their messages have no value.
 PROBE_TOPICS = tuple(f"$placement-center-probe/{number}" for number in range(48))
 
+RETAINED_MESSAGES, LAST_WILLS = "$retain-message", "$last-will-message"
 # The server reads these by key. Only a shard's leader writes the key index, so a replica cannot serve them.
-KEYED_TOPICS = frozenset(
-    {"$retain-message", "$last-will-message", "$sys/qos2-inner-topic", "$delay-queue-message"}
-)
+KEYED_TOPICS = frozenset({RETAINED_MESSAGES, LAST_WILLS, "$sys/qos2-inner-topic", "$delay-queue-message"})
 
 _TOPICS_WITHOUT_CLIENT_MESSAGES = frozenset({*PROBE_TOPICS, "$agent-report-info", "$delay-task-index"})
 
