@@ -56,7 +56,7 @@
         artifact: *artifact
         results: "{{ rollback_results }}"
         notes:
-          - "{{ rollback_variables_note if (rollback_steps | default({})).changes | default([]) else '' }}"
+          - "{{ rollback_variables_note if (rollback_steps | default({})).changed | default(false) else '' }}"
           - >-
             {{ evidence_note | default('') if rollback_steps | default({}) is failed and not ansible_check_mode
                and rollback_evidence | robustmq.placement_center.given(true) else '' }}

@@ -12,18 +12,20 @@ from tools.environment import ROOT
 RESULT = {"changed": True, "state": "done", "healthy": True, "summary": "The cluster is healthy."}
 
 
-def test_rollback_advises_changing_the_variables_only_if_it_has_changed_the_template(tmp_path):
+def test_rollback_advises_changing_the_variables_only_if_it_has_changed_the_cluster(tmp_path):
     (role,) = yaml.safe_load((ROOT / "roles/rollback/tasks/main.yml").read_text())
     play = build_play(
         vars=role["vars"], vars_files=[str(ROOT / "roles/rollback/defaults/main.yml")], tasks=role["always"]
     )
     cases = {
         "changed": Case({"rollback_steps": RESULT | {"changes": ["spec.containers.image"]}}),
-        "unchanged": Case({"rollback_steps": RESULT | {"changes": []}}),
+        "resumed": Case({"rollback_steps": RESULT | {"changes": []}}),
+        "unchanged": Case({"rollback_steps": RESULT | {"changed": False, "changes": []}}),
         "not_started": Case({}),
     }
     run = run_cases(tmp_path, play, cases, "--forks=1")
     assert not run.failures
     parts = re.split(r"(?m)^Summary of rollback .*\(host (\w+)\)", run.output)
     has_advice = {host: "your variables" in text for host, text in zip(parts[1::2], parts[2::2])}
-    assert has_advice == {"changed": True, "unchanged": False, "not_started": False}, run.output
+    expected = {"changed": True, "resumed": True, "unchanged": False, "not_started": False}
+    assert has_advice == expected, run.output
