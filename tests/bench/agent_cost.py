@@ -8,11 +8,19 @@ import contextlib
 import os
 import pathlib
 import re
+import signal
 import time
 import typing as t
 
+from tests.bench.message_rate import Rate, measure_rate
 from tests.integration.support.cluster import Cluster
-from tests.integration.support.members.member_processes import find_server_pid_in_pod
+from tests.integration.support.members.member_processes import (
+    find_server_pid_in_pod,
+    is_wrapper,
+    list_pod_pids,
+)
+from tests.real.support.broker import POD, ManagedBroker
+from tests.real.support.members import RealCluster
 
 SECONDS = 30
 SAMPLE_SECONDS = 0.02
@@ -49,6 +57,19 @@ def measure_cost(cluster: Cluster, pod: str) -> Cost:
         peak = max(peak, sum(map(read_kibibytes, _list_descendants(shim))))
         time.sleep(SAMPLE_SECONDS)
     return Cost(100 * (read_ticks() - ticks) / os.sysconf("SC_CLK_TCK") / SECONDS, peak / 1024)
+
+
+def measure_rates(cluster: RealCluster) -> tuple[Rate, Rate]:
+    """Return the broker's highest message rate with its agent, and while that agent is frozen."""
+    broker = ManagedBroker(cluster)
+    address, credentials = broker.address, broker.superuser
+    with_agent = measure_rate(address, credentials)
+    with contextlib.ExitStack() as stack:
+        for pid in list_pod_pids(cluster, POD):
+            if is_wrapper(pathlib.Path(f"/proc/{pid}/cmdline").read_bytes()):
+                os.kill(pid, signal.SIGSTOP)
+                stack.callback(os.kill, pid, signal.SIGCONT)
+        return with_agent, measure_rate(address, credentials)
 
 
 def _read_stat(process: pathlib.Path) -> list[str]:

@@ -5,8 +5,9 @@
 SERVER=PATH selects a real server instead of the reference member. The cluster has default variables, except
 for a node port and small volumes that take 50 seconds (or MOVE_SECONDS) to leave a node.
 
-The part ``long`` runs alone, on volumes of the default size. It adds random operations to the evictions and
-crashes, and fails on a false alarm, a lost message or an unusable topic.
+Two parts run alone, on volumes of the default size. ``long`` adds random operations to the evictions and
+crashes, and fails on a false alarm, a lost message or an unusable topic. ``rate`` measures how much the
+agent lowers the broker's highest message rate.
 """
 
 from __future__ import annotations
@@ -16,6 +17,7 @@ import contextlib
 import os
 import pathlib
 import random
+import statistics
 import sys
 import tempfile
 import time
@@ -24,7 +26,7 @@ import typing as t
 from testbed import topology
 from testbed.switches import dns_cache
 from tests.bench import clients, deploy, long_run, long_run_events
-from tests.bench.agent_cost import measure_cost
+from tests.bench.agent_cost import measure_cost, measure_rates
 from tests.bench.device_report import report_devices
 from tests.bench.outages import DELIVERY_TIMEOUT_SECONDS
 from tests.bench.report import check_at_most, check_strictly, report_result
@@ -42,12 +44,13 @@ from tools.environment import ROOT
 PARTS = ("cost", *EVENTS, "random")
 SENSOR_COUNT = 40
 MAX_RESUME_SECONDS, MAX_CORE_PERCENT, MAX_MEBIBYTES = 5, 5, 30
+MAX_RATE_PERCENT, RATE_ROUNDS = 20, 5
 
 LOSS_TIMEOUT_SECONDS = 60  # where a loss is expected, because lost messages never arrive
 
 
 def deploy_cluster(
-    stack: contextlib.ExitStack, options: argparse.Namespace, is_long: bool = False
+    stack: contextlib.ExitStack, options: argparse.Namespace, is_large: bool = False
 ) -> RealCluster:
     """Return a cluster with a broker, which ``stack`` deletes."""
     server = clients.import_server() if os.environ.get("SERVER") else REFERENCE_SERVER
@@ -56,7 +59,7 @@ def deploy_cluster(
         slow_storage_class(cluster, reach="all", detachDelay=f"{DETACH_SECONDS}s")
     )
     variables |= {"pc_labels": {POD_LABEL: cluster.namespace}} | (
-        {} if is_long else {"pc_storage_size": "1Gi"}
+        {} if is_large else {"pc_storage_size": "1Gi"}
     )
     stack.callback(deploy.delete_namespace, cluster.namespace)
     stack.callback(cluster.save_diagnostics, ROOT / "tests/output" / cluster.namespace)
@@ -139,18 +142,37 @@ def run_part(
         yield measure_event(cluster, sensors, part)
 
 
+def run_rates(options: argparse.Namespace) -> bool:
+    """Print how much the agent lowers a new broker's highest rate, and return whether the target is met."""
+    percents = []
+    with contextlib.ExitStack() as stack:
+        cluster = deploy_cluster(stack, options, is_large=True)
+        for _round in range(RATE_ROUNDS):
+            with_agent, without = measure_rates(cluster)
+            print(f"with the agent: {with_agent}; without: {without}", flush=True)
+            percents.append(100 - 100 * with_agent.per_second / without.per_second)
+    percent = statistics.median(percents)
+    text = f"the agent lowers the highest rate by {percent:.0f}%"
+    return report_result(text, check_at_most(percent, MAX_RATE_PERCENT))
+
+
 def run_long(options: argparse.Namespace) -> bool:
     """Do the long run on a new cluster, and return whether it passed."""
     plan = long_run.Plan(options.events, options.seed, options.minutes, options.rounds)
     with contextlib.ExitStack() as stack:
-        cluster = deploy_cluster(stack, options, is_long=True)
+        cluster = deploy_cluster(stack, options, is_large=True)
         return long_run.run_plan(cluster, stack.enter_context(build_sensors(cluster, options.seed)), plan)
+
+
+SEPARATE_PARTS = {"long": run_long, "rate": run_rates}
 
 
 def main(arguments: t.Sequence[str]) -> int:
     """Return 1 if a target is missed."""
     parser = argparse.ArgumentParser(prog="python -m tests.bench.unattended", description=__doc__)
-    parser.add_argument("--parts", nargs="+", choices=(*PARTS, "long"), default=PARTS, help="what to measure")
+    parser.add_argument(
+        "--parts", nargs="+", choices=(*PARTS, *SEPARATE_PARTS), default=PARTS, help="what to measure"
+    )
     layout = parser.add_mutually_exclusive_group()
     layout.add_argument(
         "--switched", action="store_true", help="deploy with 0.3.0, and then convert the cluster"
@@ -165,10 +187,11 @@ def main(arguments: t.Sequence[str]) -> int:
     MOMENTS.seed(options.seed)
     if options.plain and (len(options.parts) > 1 or options.parts[0] not in EVENTS):
         parser.error("--plain needs --parts with one event, because an event can damage that cluster")
-    if "long" in options.parts:
-        if len(options.parts) > 1:
-            parser.error("the part long needs a cluster of its own, so name no other part")
-        return int(not run_long(options))
+    for part, run in SEPARATE_PARTS.items():
+        if part in options.parts:
+            if len(options.parts) > 1:
+                parser.error(f"the part {part} needs a cluster of its own, so name no other part")
+            return int(not run(options))
     with contextlib.ExitStack() as stack:
         cluster = deploy_cluster(stack, options)
         with OutageWatch(cluster) as watch, build_sensors(cluster, options.seed) as sensors:
