@@ -20,8 +20,6 @@ minor_changes:
   - status - the cluster is unhealthy if the broker's NodePort or LoadBalancer Service was deleted.
   - status, monitoring - the warning ``duty_failed`` and the alert ``PlacementCenterDutyFailed`` name a duty of the agent that has failed or hangs.
 security_fixes:
-  - broker - a last will arrives once instead of up to four times, and no longer freezes a member while the will's topic is created.
-  - status - a new managed broker no longer reports ``broker_writes_failed`` for its own statistics.
   - broker - a subscription to ``#`` no longer delivers other clients' last wills, user names and addresses.
   - rollback, restore - the members keep the current administrator credentials when they return to an earlier revision.
 bugfixes:
@@ -37,5 +35,7 @@ bugfixes:
   - >-
     broker - a topic keeps its messages across restarts if it was created by a last will, by two simultaneous publishers, or while the broker was down. A
     topic without a shard is repaired within seconds.
+  - broker - a last will arrives once instead of up to four times, and no longer freezes a member while the will's topic is created.
+  - status - a new managed broker no longer reports ``broker_writes_failed`` for its own statistics.
   - broker - the summary reports a new superuser password and a restart.
   - status - fails with ``clients_not_measured``, instead of warning, if ``pc_status_probe=true`` can send no test message.

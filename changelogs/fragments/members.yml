@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 breaking_changes:
-  - A running cluster needs the upgrade steps in the release summary. The other entries of this section need no step.
+  - A running cluster needs the upgrade steps in the release summary. The other entries of this section need no further step.
   - >-
     Every playbook that can change the cluster checks its account's permissions first, also in check mode. It fails with ``forbidden``, and names every missing
     permission and the file that grants it.

@@ -11,8 +11,8 @@ release_summary: |
   On RobustMQ 0.4, the members restart one at a time, and the broker restarts once. ``cluster.yml`` stands for your cluster's variables. It must have
   all of them, because ``deploy`` resets a setting that you omit.
 
-  1. Let running operations finish, above all a restore. Run ``wake`` if the cluster is hibernated, and ``pause`` with ``pc_paused=false`` if updates
-     are paused.
+  1. Let running operations finish, above all a restore. Run ``wake`` if the cluster is hibernated, ``fence`` with ``pc_fence=false`` if a member is
+     fenced, and ``pause`` with ``pc_paused=false`` if updates are paused.
 
   2. Install this release on every Ansible controller, because 0.6.0 cannot read the new backups. In place of the archive, you can give the path of a
      clone. Every playbook now needs the Python package ``kubernetes`` and the collection ``kubernetes.core``, which ``ansible-galaxy`` downloads if
@@ -20,28 +20,31 @@ release_summary: |
 
          pip install kubernetes
          ansible-galaxy collection install --force robustmq-placement_center-0.7.0.tar.gz
+         tar -xzf robustmq-placement_center-0.7.0.tar.gz docs
 
-     For AWX, rebuild the execution environment, and import ``docs/awx/assets.yml`` again with your settings.
+     For AWX, rebuild the execution environment, and import the new ``docs/awx/assets.yml`` with your settings and the new ``image`` and ``revision``.
 
   3. Unless your accounts are cluster administrators, apply one file of ``docs/permissions`` for each account, and bind its roles as the file's
-     comment says. Choose the first line that fits the account's earlier files:
+     comment says. Choose the first line that fits the account's earlier files, not counting ``api-server.yml``:
 
      - ``admin.yml`` replaces ``drain.yml``, ``drill-anywhere.yml``, ``node-statistics.yml``, ``protect.yml``, ``restore-lost.yml`` and
        ``schedule.yml``. Delete the groups of rules that the account does not need.
-     - ``operator.yml`` replaces every file that the other lines do not name.
+     - ``operator.yml`` replaces every file of roles that the other lines do not name.
      - ``backup.yml`` replaces ``backup.yml`` and ``drill.yml``. Put your object names into the file again, including that of the broker's TLS Secret.
      - ``observer.yml`` replaces ``observe.yml``, ``backup-status.yml``, ``placement.yml``, ``port-forward.yml`` and ``report.yml``.
 
      Then delete the earlier files' roles and their bindings, except ``placement-center-backup``, which the new ``backup.yml`` has too. The admission
-     policy of ``fence.yml`` and the roles of the scheduled Jobs stay.
+     policy of ``fence.yml`` and the roles of the scheduled Jobs stay. With ``observer.yml`` or ``backup.yml``, also keep the Role of
+     ``api-server.yml``, with which ``status`` detects outdated addresses in the NetworkPolicy.
 
   4. Prepare the Kubernetes cluster:
 
      - Turn on your network plugin's enforcement of NetworkPolicies, and exclude the members and the broker from any policy that admits all pods. To
        accept an open network instead, set ``pc_network_policy: false``.
-     - On RobustMQ 0.4, the agent needs the image ``docker.io/library/python``. If the nodes cannot pull it, copy it to your registry and set
-       ``pc_agent_image``.
-     - A ResourceQuota must allow one more small pod and two more NetworkPolicies. With ``schedule``, it must also allow six more ConfigMaps.
+     - On RobustMQ 0.4, the agent needs the image ``docker.io/library/python:3.12.15-slim-trixie``. If the nodes cannot pull it, copy it to your
+       registry and set ``pc_agent_image``. The nodes must not mount emptyDir volumes with ``noexec``.
+     - A ResourceQuota must allow one more small pod, two more NetworkPolicies and, for the broker, two more Services. With ``schedule``, it must also
+       allow six more ConfigMaps.
 
   5. Edit ``cluster.yml``:
 
@@ -65,7 +68,10 @@ release_summary: |
   6. Adapt your clients and scripts:
 
      - Add ``--delete-emptydir-data`` to ``kubectl drain``, because the pods of RobustMQ 0.4 get an emptyDir volume.
-     - MQTT clients and connectors lose access to topics that begin with ``$``, including ``$SYS``. Read the broker's Prometheus metrics instead.
+     - MQTT clients and connectors lose access to the broker's internal topics, including ``$SYS/events`` and ``$SYS/brokers``. For the broker's
+       statistics, read the metrics of ``status`` instead. ``$share`` subscriptions keep working.
+     - Stop matching the reason codes ``member_held``, ``pause_exceeded`` and ``pause_required``, and the step ``pause`` of ``replace_member``.
+     - A task that calls ``pc_apply`` without ``stage`` cannot convert a RobustMQ 0.4 cluster. Use ``deploy`` for step 8.
      - Roles read the ``pc_`` variables, including ``pc_kubeconfig`` and ``pc_context``, where the role's own variable and ``module_defaults`` set no
        value. Set the role's own variables in a play that runs a role on another cluster or with other settings.
      - A program that reads a backup's ``manifest.json`` must test for the keys ``others``, ``broker``, ``unlisted`` and ``difference`` instead of
@@ -90,18 +96,20 @@ release_summary: |
          ansible-playbook robustmq.placement_center.broker -e @cluster.yml --check --diff
          ansible-playbook robustmq.placement_center.broker -e @cluster.yml
 
-     If the Service ``broker`` was a NodePort Service, its node ports move to the Service ``broker-external`` and keep their numbers. Scripts must
-     read them there. If it is a LoadBalancer Service, it keeps its address but loses port 1883, so point the pods that use that port at
-     ``broker-internal``.
+     If the Service ``broker`` loses a listener without TLS (step 5), the result depends on the Service's type:
+
+     - NodePort: the other node ports move to the Service ``broker-external`` and keep their numbers. Scripts must read them there.
+     - LoadBalancer: the Service keeps its address but loses port 1883, so point the pods that use that port at ``broker-internal``.
 
   10. If you use ``schedule`` or ``monitoring``, run them again. The scheduled Jobs then run this release with fewer permissions, and you get the new
-      alerts. ``pc_schedules`` must list every schedule that you want to keep::
+      alerts. ``pc_schedules`` must be set, and list every schedule that you want to keep::
 
           ansible-playbook robustmq.placement_center.schedule -e @cluster.yml
           ansible-playbook robustmq.placement_center.monitoring -e @cluster.yml
 
-      Scheduling ``backup`` or ``drill`` now needs Kubernetes 1.30; on 1.29, use AWX or cron. ``PlacementCenterMonitoringSilent`` now also fires if
-      the metrics of ``status``, the kubelets or cAdvisor never arrive. Provide them, or silence the alert by its label ``source``.
+      Scheduling ``backup`` or ``drill`` now needs Kubernetes 1.30. On 1.29, first remove both from ``pc_schedules``, and use AWX or cron.
+      ``PlacementCenterMonitoringSilent`` now also fires if the metrics of ``status``, the kubelets or cAdvisor never arrive. Provide them, or silence
+      the alert by its label ``source``.
 
   11. Take a backup, test it, and follow the remaining warnings of ``status``::
 
@@ -115,3 +123,6 @@ release_summary: |
 
   You need not install the releases in between. Before step 7, read "Breaking Changes / Porting Guide" in ``CHANGELOG.rst`` for every release after
   yours, and take those steps too.
+
+  For a RobustMQ 0.4 cluster from 0.3.0 or earlier, step 8 restarts the broker too. It also turns on the probes ``raft``, ``pc_log_hold``,
+  ``pc_messages_on_broker`` and ``pc_member_services``, unless ``cluster.yml`` sets ``pc_probes`` or those variables.
