@@ -25,7 +25,7 @@ release_summary: |
      For AWX, rebuild the execution environment, and import the new ``docs/awx/assets.yml`` with your settings and the new ``image`` and ``revision``.
 
   3. Unless your accounts are cluster administrators, apply one file of ``docs/permissions`` for each account, and bind its roles as the file's
-     comment says. Choose the first line that fits the account's earlier files, not counting ``api-server.yml``:
+     comment says. Choose the first line that fits the account's earlier files. Each new file includes ``api-server.yml``:
 
      - ``admin.yml`` replaces ``drain.yml``, ``drill-anywhere.yml``, ``node-statistics.yml``, ``protect.yml``, ``restore-lost.yml`` and
        ``schedule.yml``. Delete the groups of rules that the account does not need.
@@ -34,8 +34,7 @@ release_summary: |
      - ``observer.yml`` replaces ``observe.yml``, ``backup-status.yml``, ``placement.yml``, ``port-forward.yml`` and ``report.yml``.
 
      Then delete the earlier files' roles and their bindings, except ``placement-center-backup``, which the new ``backup.yml`` has too. The admission
-     policy of ``fence.yml`` and the roles of the scheduled Jobs stay. With ``observer.yml`` or ``backup.yml``, also keep the Role of
-     ``api-server.yml``, with which ``status`` detects outdated addresses in the NetworkPolicy.
+     policy of ``fence.yml`` and the roles of the scheduled Jobs stay.
 
   4. Prepare the Kubernetes cluster:
 

@@ -43,6 +43,8 @@ items:
       - {apiGroups: [""], resources: [nodes, persistentvolumes], verbs: [get]}
       - {apiGroups: [storage.k8s.io], resources: [storageclasses], verbs: [get]}
       - {apiGroups: [snapshot.storage.k8s.io], resources: [volumesnapshotclasses], verbs: [list]}
+      # To find the API server's addresses for the NetworkPolicy:
+      - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list], resourceNames: [kubernetes]}
       # To check where members can run:
       - {apiGroups: [""], resources: [nodes], verbs: [list]}
       # To list the backups:

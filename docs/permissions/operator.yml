@@ -96,6 +96,8 @@ items:
       - {apiGroups: [""], resources: [nodes, persistentvolumes], verbs: [get]}
       - {apiGroups: [storage.k8s.io], resources: [storageclasses], verbs: [get]}
       - {apiGroups: [snapshot.storage.k8s.io], resources: [volumesnapshotclasses], verbs: [list]}
+      # To find the API server's addresses for the NetworkPolicy:
+      - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list], resourceNames: [kubernetes]}
       # To check where members can run:
       - {apiGroups: [""], resources: [nodes], verbs: [list]}
       # To list the backups:
@@ -110,8 +112,6 @@ items:
       - {apiGroups: [""], resources: [persistentvolumes], verbs: [list]}
       # To change the members and the broker:
       - {apiGroups: [storage.k8s.io], resources: [storageclasses, volumeattachments], verbs: [list]}
-      # To let the API server through the NetworkPolicy:
-      - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list], resourceNames: [kubernetes]}
       # To manage the StorageClass:
       - {apiGroups: [storage.k8s.io], resources: [storageclasses], verbs: [get, list, patch]}
       - {apiGroups: [storage.k8s.io], resources: [csidrivers], verbs: [list]}

@@ -28,7 +28,7 @@ argument_specs:
         description: The new size of every member's PVC, as a Kubernetes quantity. Required unless the broker's size is set.
         type: str
       expand_restart:
-        description: Restart a member if its file system cannot grow while mounted. The usual health checks apply to the restart.
+        description: Restart a member or the broker if its file system cannot grow while mounted. The usual health checks apply.
         type: bool
         default: true
       expand_measure:

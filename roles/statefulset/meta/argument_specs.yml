@@ -170,16 +170,16 @@ argument_specs:
         version_added: 0.7.0
       statefulset_log_hold:
         description: >-
-          Keep the raft log while a member is absent, so that the member returns with all records. Only for RobustMQ 0.4.8 to 0.4.11.
-          By default, a new cluster has it, and an existing one gets it together with C(pc_messages_on_broker). A change restarts
-          the members one at a time.
+          Keep the raft log while a member is absent, so that the member returns with all records. Only for RobustMQ 0.4.8 to 0.4.11,
+          and for later images that pass a trial. By default, a new cluster has it, and an existing one gets it together with C(pc_messages_on_broker).
+          A change restarts the members one at a time.
         type: bool
         version_added: 0.3.0
       statefulset_messages_on_broker:
         description: >-
           Store new MQTT topics only on the managed broker, so that connected clients do not notice a member's outage. Only for
-          RobustMQ 0.4.10 and 0.4.11 with one replica per topic. By default, it is on for a new cluster, and an existing cluster
-          stays as it is. A change restarts the members one at a time.
+          RobustMQ 0.4.10, 0.4.11 and later images that pass a trial, with one replica per topic. By default, it is on for a new
+          cluster, and an existing cluster stays as it is. A change restarts the members one at a time.
         type: bool
         version_added: 0.4.0
       statefulset_guard_claims:

@@ -100,7 +100,7 @@ def test_playbooks_work_through_port_forwards_and_deploy_updates_api_server_ips_
     deploy_cluster(cluster, **PROBES)
     check_playbooks_work_through_port_forwards(cluster, account, tmp_path)
     poll_until_healthy(cluster)
-    check_deploy_renews_stale_addresses_without_a_restart(cluster, tmp_path)
+    check_deploy_renews_stale_addresses_without_a_restart(cluster, account, tmp_path)
 
 
 def check_playbooks_work_through_port_forwards(
@@ -185,7 +185,9 @@ def put_nodes_on_an_overlay(path: str, response: Object) -> None:
         )
 
 
-def check_deploy_renews_stale_addresses_without_a_restart(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+def check_deploy_renews_stale_addresses_without_a_restart(
+    cluster: Cluster, account: Operator, tmp_path: pathlib.Path
+) -> None:
     uids = [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals]
     policy = cluster.get("networkpolicy", NAME)
     assert policy["metadata"]["annotations"][API_SERVERS_ANNOTATION] == f"{read_node_ip()}/32"
@@ -198,7 +200,8 @@ def check_deploy_renews_stale_addresses_without_a_restart(cluster: Cluster, tmp_
     )
     status = cluster.play("status")
     assert status.exit_code == 0 and "policy_stale" in status.output, status.output
-    assert read_node_ip() in find_warning(probe_health(cluster.namespace), "policy_stale")
+    observed = probe_health(cluster.namespace, kubeconfig=account.kubeconfig)
+    assert read_node_ip() in find_warning(observed, "policy_stale")
 
     with faulty_api_proxy(edit=put_nodes_on_an_overlay) as (options, _faults):
         (tmp_path / "kubeconfig").write_text(json.dumps(options["kubeconfig"]))

@@ -82,6 +82,11 @@ SHOW_STATUS = _add(
     _in_namespace(NETWORKING, "networkpolicies", "list"),
     _in_namespace("batch", "cronjobs jobs", "list"),
 )
+FIND_API_SERVER = _add(
+    OBSERVER,
+    "find the API server's addresses for the NetworkPolicy",
+    Rule(Scope.DEFAULT_NAMESPACE, DISCOVERY, "endpointslices", "list", "kubernetes"),
+)
 FORWARD_PORTS = _add(
     OBSERVER,
     "reach the broker, and members whose pod proxy is blocked",
@@ -211,11 +216,6 @@ FIX_ADDRESSES_ON_OPENSHIFT = _add(
     OPERATOR,
     "give the members fixed addresses on OpenShift",
     _in_namespace("", "endpoints/restricted", "create"),
-)
-FIND_API_SERVER = _add(
-    OPERATOR,
-    "let the API server through the NetworkPolicy",
-    Rule(Scope.DEFAULT_NAMESPACE, DISCOVERY, "endpointslices", "list", "kubernetes"),
 )
 MANAGE_STORAGE_CLASS = _add(
     OPERATOR,
