@@ -790,3 +790,298 @@ releases:
     fragments:
     - 0.6.0.yml
     release_date: '2027-01-04'
+  0.7.0:
+    changes:
+      breaking_changes:
+      - A running cluster needs the upgrade steps in the release summary. The other
+        entries of this section need no further step.
+      - Every playbook that can change the cluster checks its account's permissions
+        first, also in check mode. It fails with ``forbidden``, and names every missing
+        permission and the file that grants it.
+      - No operation pauses writes any more. If a playbook fails with ``log_window``,
+        stop the publishers and run it again, or turn on ``pc_log_hold``. The reason
+        codes ``member_held``, ``pause_exceeded`` and ``pause_required`` are gone.
+      - broker - a ``NodePort`` or ``LoadBalancer`` Service of a new broker is called
+        ``broker-external``. Pods keep port 1883 of the Service ``broker``.
+      - broker, pc_mqtt_users - removing a user or replacing a password, also the
+        superuser's, restarts the broker if a client may be connected as that user.
+      - deploy - a new EBS StorageClass is encrypted. To turn that off, set ``encrypted``
+        to false in ``pc_storage_parameters``.
+      - deploy - a new cluster runs ``ghcr.io/robustmq/robustmq:v0.4.11`` by default,
+        and the role ``config`` writes that server's configuration. An existing cluster
+        keeps its image. For the earlier default, set ``pc_image=robustmq/placement-center:0.3.0``,
+        or ``config_profile=contract`` in the role ``config``.
+      - deploy - on RobustMQ 0.4, a member whose PVC was deleted no longer rejoins
+        on an empty volume, and ``deploy`` fails with ``volume_empty``. Run ``recover``,
+        which gives the member its earlier volume, or else the other members' data.
+        A direct call of ``pc_apply`` needs ``stage`` to add this guard.
+      - destroy - also deletes the ClusterRoles and the admission policy of the suspended
+        schedules, if the account has the roles in ``admin.yml``. Resume the schedules
+        with the ``schedule`` playbook, and not by editing a CronJob.
+      - replace_member - the plan has no step ``pause``, and its step ``copy`` has
+        no ``seconds``. If a CSI driver has no snapshots and cannot mount a volume
+        twice, restore a backup instead of copying a volume.
+      - restore - MQTT users that were removed, created or given a new password after
+        the backup stay so. To get the users exactly as they are in a backup, delete
+        the Secret ``NAME-mqtt-ledger`` before the restore.
+      - upgrade - fails with ``layout_outdated`` if it would change the pod template
+        of a cluster that ``deploy`` has not converted. All other playbooks work.
+      bugfixes:
+      - A new or replaced member no longer forms a second raft cluster if the network
+        plugin admits its pod late.
+      - A variable or module option larger than 2 MiB fails at once with ``bad_input``.
+        The limit is 32 MiB for MQTT users and for an inline kubeconfig.
+      - The check that a member's new pod can be scheduled applies ``matchFields``.
+      - backup - a backup that started together with an upgrade could store a pod
+        template that no member had run.
+      - backup - a cold backup starts the stopped member again after about a minute
+        if the repository goes away, and its refusal names the member that is down.
+      - backup - fails after 30 seconds, instead of 900, if no volume is being created
+        for the repository's PVC.
+      - backup - rejects a line break in ``pc_backup_repository``.
+      - backup, restore, drill - a restic pod that is deleted is replaced, instead
+        of failing the run with ``mover_killed``.
+      - broker - a client that unsubscribes from one filter keeps its other subscriptions
+        across the broker's restarts.
+      - broker - a full volume no longer acknowledges MQTT 3.1.1 messages that it
+        drops. The broker stops while a reserve of up to 1.5 GiB is left, ``status``
+        fails with ``volume_full``, and the broker starts by itself when the volume
+        has free space.
+      - broker - a last will arrives once instead of up to four times, and no longer
+        freezes a member while the will's topic is created.
+      - broker - a new pod admits clients only when the members reach it, so a subscription
+        that it acknowledges delivers.
+      - broker - a power loss takes the acknowledged messages of the last 0.2 seconds,
+        instead of 2 seconds.
+      - broker - a subscriber that crashes, loses its link, or disconnects while a
+        member is down keeps its messages, including the one that was on its way.
+        Messages that follow no longer delay other clients.
+      - broker - a topic keeps its messages across restarts if it was created by a
+        last will, by two simultaneous publishers, or while the broker was down. A
+        topic without a shard is repaired within seconds.
+      - broker - the summary reports a new superuser password and a restart.
+      - deploy - no longer takes IBM's file storage as the default StorageClass, and
+        no longer rejects a block volume because of its StorageClass's name.
+      - deploy - rejects minikube's default StorageClass for a new cluster on several
+        nodes, where a member that moves would not find its data.
+      - deploy, backup - the hints for a folder that minikube's provisioner does not
+        delete name the commands that remove it.
+      - monitoring - ``PlacementCenterBackupFailed`` needs no scheduled ``status``,
+        and also fires if a scheduled Job fails before the playbook can record that.
+      - restore - a snapshot backup could not be restored after a second loss of the
+        namespace (``snapshot_failed``).
+      - restore, broker - after the loss of the namespace, the broker gets its earlier
+        certificate. A certificate that you have supplied or replaced stays.
+      - restore, drill - a Longhorn backup (``bak://``) no longer counts as lost when
+        the nodes of its volumes are gone.
+      - restore, drill - a truncated pack file is reported as ``data_damaged``, and
+        the restore undoes itself.
+      - rollback - the summary says to undo the change in your variables too.
+      - status - a new managed broker no longer reports ``broker_writes_failed`` for
+        its own statistics.
+      - status - fails with ``clients_not_measured``, instead of warning, if ``pc_status_probe=true``
+        can send no test message.
+      - status - reports an unfinished restore first, also while the members are healthy,
+        and advises no playbook that an unfinished restore or backup blocks.
+      - storage, config - the summary no longer advises connecting brokers before
+        any member exists.
+      - upgrade - a new value for a field that ``deploy`` had reported as a leftover
+        was ignored if nothing else changed.
+      major_changes:
+      - deploy, broker - on RobustMQ 0.4, an agent replaces the Bash scripts in the
+        pods. An image without Bash, curl or coreutils gets every protection. Only
+        the test of the NetworkPolicy needs Bash.
+      - hibernate - ``pc_move=true`` prepares a move to another Kubernetes cluster.
+        It stops the broker before the last backup, and no playbook starts that broker
+        again until ``wake`` is confirmed.
+      - schedule - the Jobs need no image of your own, and always run the release
+        with which you ran ``schedule``. ``status`` warns with ``schedule_outdated``
+        if that release is older than yours.
+      minor_changes:
+      - Every playbook fails with ``format_newer``, before any write, on a cluster
+        or backup that a later release has converted.
+      - backup - ``pc_rotate_password=true`` changes the restic repository's password
+        to ``RESTIC_NEW_PASSWORD`` in the backup Secret.
+      - backup - after a restore of the newest backup, or after a move, retention
+        covers the earlier backups too.
+      - backup - repairs a restic repository with damaged or missing files, stores
+        the lost data again, and warns with ``data_damaged``.
+      - backup - the volume of a ``pvc:`` repository gets the reclaim policy ``Retain``.
+        If the account may not patch it, the backup warns with ``reclaim_delete``.
+      - backup, schedule - the summary of a first backup prints the commands that
+        save the signing key and the repository's Secret.
+      - broker - a listener in ``pc_broker_expose`` with the key ``internal`` set
+        to true is open only to pods.
+      - broker - on a cluster with member Services, the broker gets a fixed address,
+        the Service ``broker-member-101``.
+      - deploy - fails with ``operation_running`` if it has something to write while
+        another operation runs.
+      - deploy - the message of a failing probe of the preset ``raft`` is in the pod's
+        log, and no longer in the pod's Events.
+      - deploy, upgrade - members get the collection's current agent whenever their
+        pod template changes in more than its resources.
+      - destroy - ``pc_purge=true`` also deletes the volumes, the schedules, the alerts
+        and the Secrets. Without it, the summary names every Secret that stays.
+      - drain, replace_member, scale - no temporary volume is created to time the
+        storage. A move is assumed to take 60 seconds, and a copy 20 seconds.
+      - monitoring - the new alert ``PlacementCenterBackupNotStarted`` fires if the
+        Job of a scheduled backup or restore test has no running pod.
+      - pc_apply - new option ``finish_conversion`` and return value ``conversion_steps``.
+      - pc_backup_info - the new option ``read_key_secret`` lists backups for an account
+        that may not read the signing key.
+      - pc_partition_step, pc_rollback - a run that finds the update finished returns
+        at once, without waiting for ``stable_seconds``.
+      - pc_stage, pc_partition_step - the options ``keep_lease`` and ``lease_holder``
+        pass the Lease from the first task to the second.
+      - replace_member, scale - without a VolumeSnapshotClass, the files of a running
+        member are copied. ``pc_fill=files`` no longer stops that member.
+      - restore - brings back the StorageClass that ``deploy`` created, the name of
+        the broker's TLS Secret, and hard spread constraints that the nodes can satisfy.
+      - restore - stops and starts all members together, which shortens the clients'
+        outage.
+      - restore, drill - ``pc_backup_id=latest`` fails with ``manifest_unknown_schema``,
+        instead of using an older backup, if a later release wrote the newest one.
+      - restore, drill - errors name the damaged key of a manifest or journal, and
+        the other clusters whose backups a repository has.
+      - status - the cluster is unhealthy if the broker's NodePort or LoadBalancer
+        Service was deleted.
+      - status, monitoring - the warning ``duty_failed`` and the alert ``PlacementCenterDutyFailed``
+        name a duty of the agent that has failed or hangs.
+      release_summary: "The defaults now protect your data: volumes outlive their
+        PVCs, ``deploy`` tests the NetworkPolicy, and an exposed broker has only TLS.
+        An *agent*\nin each RobustMQ 0.4 pod keeps the messages of crashed subscribers,
+        and stops the broker before its volume is full. Nightly backups need no image
+        of\nyour own.\n\n**Upgrade from 0.6.0**\n\nOn RobustMQ 0.4, the members restart
+        one at a time, and the broker restarts once. ``cluster.yml`` stands for your
+        cluster's variables. It must have\nall of them, because ``deploy`` resets
+        a setting that you omit.\n\n1. Let running operations finish, above all a
+        restore. Run ``wake`` if the cluster is hibernated, ``fence`` with ``pc_fence=false``
+        if a member is\n   fenced, and ``pause`` with ``pc_paused=false`` if updates
+        are paused.\n\n2. Install this release on every Ansible controller, because
+        0.6.0 cannot read the new backups. In place of the archive, you can give the
+        path of a\n   clone. Every playbook now needs the Python package ``kubernetes``
+        and the collection ``kubernetes.core``, which ``ansible-galaxy`` downloads
+        if\n   it is missing::\n\n       pip install kubernetes\n       ansible-galaxy
+        collection install --force robustmq-placement_center-0.7.0.tar.gz\n       tar
+        -xzf robustmq-placement_center-0.7.0.tar.gz docs\n\n   For AWX, rebuild the
+        execution environment, and import the new ``docs/awx/assets.yml`` with your
+        settings and the new ``image`` and ``revision``.\n\n3. Unless your accounts
+        are cluster administrators, apply one file of ``docs/permissions`` for each
+        account, and bind its roles as the file's\n   comment says. Choose the first
+        line that fits the account's earlier files. Each new file includes ``api-server.yml``:\n\n
+        \  - ``admin.yml`` replaces ``drain.yml``, ``drill-anywhere.yml``, ``node-statistics.yml``,
+        ``protect.yml``, ``restore-lost.yml`` and\n     ``schedule.yml``. Delete the
+        groups of rules that the account does not need.\n   - ``operator.yml`` replaces
+        every file of roles that the other lines do not name.\n   - ``backup.yml``
+        replaces ``backup.yml`` and ``drill.yml``. Put your object names into the
+        file again, including that of the broker's TLS Secret.\n   - ``observer.yml``
+        replaces ``observe.yml``, ``backup-status.yml``, ``placement.yml``, ``port-forward.yml``
+        and ``report.yml``.\n\n   Then delete the earlier files' roles and their bindings,
+        except ``placement-center-backup``, which the new ``backup.yml`` has too.
+        The admission\n   policy of ``fence.yml`` and the roles of the scheduled Jobs
+        stay.\n\n4. Prepare the Kubernetes cluster:\n\n   - Turn on your network plugin's
+        enforcement of NetworkPolicies, and exclude the members and the broker from
+        any policy that admits all pods. To\n     accept an open network instead,
+        set ``pc_network_policy: false``.\n   - On RobustMQ 0.4, the agent needs the
+        image ``docker.io/library/python:3.12.15-slim-trixie``. If the nodes cannot
+        pull it, copy it to your\n     registry and set ``pc_agent_image``. The nodes
+        must not mount emptyDir volumes with ``noexec``.\n   - A ResourceQuota must
+        allow one more small pod, two more NetworkPolicies and, for the broker, two
+        more Services. With ``schedule``, it must also\n     allow six more ConfigMaps.\n\n5.
+        Edit ``cluster.yml``:\n\n   - Remove ``pc_pause_writes``. In your own plays,
+        remove the roles' ``*_pause_writes`` and the module option ``pause_writes``.\n
+        \  - If you exclude the members' ports from a service mesh, add the agent's
+        port 1229.\n   - A NodePort or LoadBalancer Service loses its listeners without
+        TLS. If devices need plaintext, or your load balancer terminates TLS, list
+        every\n     listener that you use: ``pc_broker_expose: {listeners: {mqtt:
+        {}, mqtts: {}}}``.\n   - The broker's Kafka and NATS ports get a login. To
+        use them without one, set ``kafka_runtime.sasl.enabled`` or ``nats_runtime.auth_required``
+        to\n     false in ``pc_broker_config``.\n   - Volumes get the reclaim policy
+        ``Retain``. To keep their policy, set ``pc_storage_reclaim_policy: Delete``.\n
+        \  - Every backup gets the broker's certificate and key, and a restic backup
+        also the administrator credentials. To keep them out, set\n     ``pc_backup_include_secrets:
+        false``.\n   - ``pc_backup_repository`` now selects restic. To keep taking
+        snapshots, set ``pc_backup_method: snapshot``. Otherwise delete the earlier\n
+        \    snapshots with ``pc_delete_kept`` when you no longer need them, because
+        retention does not.\n   - Without a retention rule, new scheduled backups
+        expire, except the last 7 and one for each of the last 7 days and 4 weeks.
+        To keep all of them,\n     as an append-only repository requires, set ``pc_keep_last:
+        0``.\n   - Remove ``pc_schedule_image``, so that the Jobs run in ``quay.io/operator-framework/ansible-operator:v1.42.3``.
+        Keep your own image if the nodes\n     cannot pull that one, or if you use
+        ``pc_status_probe`` or ``pc_checks``.\n   - ``report`` checks the backups'
+        signatures only if you set ``pc_backup_signing_key_file``.\n\n6. Adapt your
+        clients and scripts:\n\n   - Add ``--delete-emptydir-data`` to ``kubectl drain``,
+        because the pods of RobustMQ 0.4 get an emptyDir volume.\n   - MQTT clients
+        and connectors lose access to the broker's internal topics, including ``$SYS/events``
+        and ``$SYS/brokers``. For the broker's\n     statistics, read the metrics
+        of ``status`` instead. ``$share`` subscriptions keep working.\n   - Stop matching
+        the reason codes ``member_held``, ``pause_exceeded`` and ``pause_required``,
+        and the step ``pause`` of ``replace_member``.\n   - A task that calls ``pc_apply``
+        without ``stage`` cannot convert a RobustMQ 0.4 cluster. Use ``deploy`` for
+        step 8.\n   - Roles read the ``pc_`` variables, including ``pc_kubeconfig``
+        and ``pc_context``, where the role's own variable and ``module_defaults``
+        set no\n     value. Set the role's own variables in a play that runs a role
+        on another cluster or with other settings.\n   - A program that reads a backup's
+        ``manifest.json`` must test for the keys ``others``, ``broker``, ``unlisted``
+        and ``difference`` instead of\n     comparing ``schema``, which is now always
+        6. An optional key that is empty, false or null is left out.\n\n7. Check the
+        cluster, and preview its conversion. The warning ``layout_outdated`` is expected.
+        If the members run different images, set\n   ``pc_image``, because the conversion
+        also finishes a canary update::\n\n       ansible-playbook robustmq.placement_center.status
+        -e @cluster.yml\n       ansible-playbook robustmq.placement_center.deploy
+        -e @cluster.yml --check --diff\n\n   If ``status`` warns with ``undersized``,
+        put the memory limit or setting that it prints into ``cluster.yml``, and grow
+        a small volume with\n   ``expand``. If the plan says that the MQTT user ``admin``
+        loses its publicly known password, first give the clients that use the password\n
+        \  ``robustmq`` their own users. The new password will be in the Secret ``NAME-mqtt``.\n\n8.
+        Convert the cluster. If the run is interrupted, repeat it. ``rollback`` returns
+        the members to their earlier pod template::\n\n       ansible-playbook robustmq.placement_center.deploy
+        -e @cluster.yml\n\n9. If you use the managed broker, run ``broker`` at a time
+        when **all clients may be disconnected**::\n\n       ansible-playbook robustmq.placement_center.broker
+        -e @cluster.yml --check --diff\n       ansible-playbook robustmq.placement_center.broker
+        -e @cluster.yml\n\n   If the Service ``broker`` loses a listener without TLS
+        (step 5), the result depends on the Service's type:\n\n   - NodePort: the
+        other node ports move to the Service ``broker-external`` and keep their numbers.
+        Scripts must read them there.\n   - LoadBalancer: the Service keeps its address
+        but loses port 1883, so point the pods that use that port at ``broker-internal``.\n\n10.
+        If you use ``schedule`` or ``monitoring``, run them again. The scheduled Jobs
+        then run this release with fewer permissions, and you get the new\n    alerts.
+        ``pc_schedules`` must be set, and list every schedule that you want to keep::\n\n
+        \       ansible-playbook robustmq.placement_center.schedule -e @cluster.yml\n
+        \       ansible-playbook robustmq.placement_center.monitoring -e @cluster.yml\n\n
+        \   Scheduling ``backup`` or ``drill`` now needs Kubernetes 1.30. On 1.29,
+        first remove both from ``pc_schedules``, and use AWX or cron.\n    ``PlacementCenterMonitoringSilent``
+        now also fires if the metrics of ``status``, the kubelets or cAdvisor never
+        arrive. Provide them, or silence\n    the alert by its label ``source``.\n\n11.
+        Take a backup, test it, and follow the remaining warnings of ``status``::\n\n
+        \       ansible-playbook robustmq.placement_center.backup -e @cluster.yml\n
+        \       ansible-playbook robustmq.placement_center.drill -e @cluster.yml\n
+        \       ansible-playbook robustmq.placement_center.status -e @cluster.yml\n\nEarlier
+        backups stay restorable. If such a restore recreates the StatefulSet, repeat
+        steps 7 to 9.\n\n**Upgrade from 0.5.0 or earlier**\n\nYou need not install
+        the releases in between. Before step 7, read \"Breaking Changes / Porting
+        Guide\" in ``CHANGELOG.rst`` for every release after\nyours, and take those
+        steps too.\n\nFor a RobustMQ 0.4 cluster from 0.3.0 or earlier, step 8 restarts
+        the broker too. It also turns on the probes ``raft``, ``pc_log_hold``,\n``pc_messages_on_broker``
+        and ``pc_member_services``, unless ``cluster.yml`` sets ``pc_probes`` or those
+        variables.\n"
+      security_fixes:
+      - A missing permission no longer turns off the check for an unfinished restore,
+        the lock of ``destroy``, the block on evictions, the check of quotas, the
+        test of a backup on a server, or the search for other StatefulSets before
+        ``drill`` deletes its namespace.
+      - The temporary files with a credential plugin's certificate and key are deleted
+        right after the login. They remained if the task was killed.
+      - broker - a subscription to ``#`` no longer delivers other clients' last wills,
+        user names and addresses.
+      - rollback, restore - the members keep the current administrator credentials
+        when they return to an earlier revision.
+      - schedule - the Jobs' ServiceAccounts could patch every PersistentVolume and
+        delete every VolumeSnapshotContent. An admission policy now limits them to
+        the cluster's namespace and the drill's namespace.
+    fragments:
+    - backups.yml
+    - broker.yml
+    - members.yml
+    - upgrade.yml
+    release_date: '2027-01-06'
