@@ -877,6 +877,10 @@ releases:
       - restore, drill - a truncated pack file is reported as ``data_damaged``, and
         the restore undoes itself.
       - rollback - the summary says to undo the change in your variables too.
+      - schedule - the status Job checks the broker's certificate and failed writes
+        without ``pc_status_probe``, so that their alerts can fire. For that, the Job
+        may forward the ports of the broker's pod, and read the broker's TLS Secret.
+      - status - a missing namespace is named, and the hint leads to the disaster runbook.
       - status - a new managed broker no longer reports ``broker_writes_failed`` for
         its own statistics.
       - status - fails with ``clients_not_measured``, instead of warning, if ``pc_status_probe=true``
@@ -1045,7 +1049,7 @@ releases:
         Scripts must read them there.\n   - LoadBalancer: the Service keeps its address
         but loses port 1883, so point the pods that use that port at ``broker-internal``.\n\n10.
         If you use ``schedule`` or ``monitoring``, run them again. The scheduled Jobs
-        then run this release with fewer permissions, and you get the new\n    alerts.
+        then run this release with its permissions, and you get the new\n    alerts.
         ``pc_schedules`` must be set, and list every schedule that you want to keep::\n\n
         \       ansible-playbook robustmq.placement_center.schedule -e @cluster.yml\n
         \       ansible-playbook robustmq.placement_center.monitoring -e @cluster.yml\n\n

@@ -60,6 +60,7 @@ def test_cronjob_in_the_default_image_backs_up_and_its_failure_raises_an_alert(
     for command in scheduled["keep_outside"]:
         paste(command, tmp_path)
     assert (tmp_path / f"{NAME}.key").read_text() == read_secret(cluster, f"{NAME}-backup-key")["key"]
+    assert {(tmp_path / name).stat().st_mode & 0o77 for name in (f"{NAME}.key", f"{NAME}-backup.yml")} == {0}
 
     with monitoring:  # no ``status`` has run yet
         s3.apply_credentials("revoked")

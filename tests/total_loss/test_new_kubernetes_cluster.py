@@ -13,11 +13,10 @@ from testbed import cluster as testbed
 from tests.integration.broker.support import create_storage_class
 from tests.integration.support.access.leak_watch import LeakWatch
 from tests.integration.support.cluster import Cluster, connect_to_api_server, kubectl
-from tests.integration.support.playbooks.backup_runs import PASSWORD
 from tests.integration.support.playbooks.move import Move
 from tests.integration.support.playbooks.runbook import EXAMPLE_REPOSITORY, Runbook
 from tests.integration.support.playbooks.total_loss import OfflineDevice, Repository
-from tests.integration.support.services.s3 import ACCESS_KEY, S3, SECRET_KEY
+from tests.integration.support.services.s3 import S3
 from tests.real.support.broker import ManagedBroker
 from tests.real.support.members import RealCluster
 from tests.real.support.servers import REFERENCE_SERVER
@@ -47,14 +46,13 @@ def test_device_with_the_old_certificate_and_password_gets_its_messages_in_a_new
     device = OfflineDevice(members)
     s3.apply_credentials(cluster=members)
     members.play_successfully("backup", quick=False, **s3.backup_variables)
+    runbook = Runbook(members, tmp_path, {})
+    runbook.save_repository_secret()
     shutil.copytree(Repository(s3, tmp_path).path, tmp_path / "bucket")
 
     _server, s3 = start_new_kubernetes_cluster()
     shutil.copytree(tmp_path / "bucket", Repository(s3, tmp_path).path)
     s3.reread_files()
-    for name, text in {"password.txt": PASSWORD, "id.txt": ACCESS_KEY, "key.txt": SECRET_KEY}.items():
-        (tmp_path / name).write_text(text)
-    runbook = Runbook(members, tmp_path, {})
     with LeakWatch(members.namespace, tmp_path) as watch:
         runbook.run("repository-secret")
         repository = {EXAMPLE_REPOSITORY: s3.backup_variables["pc_backup_repository"]}

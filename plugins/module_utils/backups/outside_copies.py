@@ -23,10 +23,10 @@ def list_save_commands(
     ):
         return []
     key_secret = get_signing_key_secret_name(store.name)
-    save_key = (
+    read_key = (
         f"kubectl get secret {key_secret} -n {store.namespace} -o jsonpath='{{.data.{SIGNING_KEY_ENTRY}}}'"
-        f" | base64 -d > {store.name}.key"
     )
+    save_key = _save_privately(f"{read_key} | base64 -d", f"{store.name}.key")
     commands = [] if has_key_file else [save_key]
     if repository:
         commands.append(format_save_command(repository_secret, store.namespace))
@@ -35,4 +35,8 @@ def list_save_commands(
 
 def format_save_command(secret: str, namespace: str) -> str:
     """Return the command that writes a Secret to a file, from which ``kubectl create`` recreates it."""
-    return f"kubectl get secret {secret} -n {namespace} -o yaml > {secret}.yml"
+    return _save_privately(f"kubectl get secret {secret} -n {namespace} -o yaml", f"{secret}.yml")
+
+
+def _save_privately(command: str, file_name: str) -> str:
+    return f"(umask 077; {command} > {file_name})"

@@ -53,12 +53,13 @@ FLEET_ADVICE = (
     " cluster in the worst state, run:"
 )
 AFTER_LOST_NAMESPACE_ADVICE = (
-    "To recreate what did not return, run the schedule playbook, the monitoring playbook and, for pc_protect,"
-    " the deploy playbook."
+    "If you have a managed broker, run the broker playbook, because the MQTT users and passwords are those of"
+    " the backup. If you used them, also run the schedule playbook, the monitoring playbook and, for"
+    " pc_protect, the deploy playbook."
 )
 SELECT_CLUSTER_ADVICE = "First check that this run selected the right cluster; see the last warning above."
 KEEP_OUTSIDE_TEXT = (
-    "A restore after the loss of the namespace needs the repository's address, if you use one, and the files"
+    "After the loss of the namespace, you need your variables file, the Secrets that it names, and the files"
     " that these commands write. Keep them secret, and outside the Kubernetes cluster:"
 )
 NEEDS_NO_CHECK = ("destroy", "drill", "history", "monitoring", "pause", "status")

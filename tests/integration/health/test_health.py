@@ -31,6 +31,8 @@ def wait_for_reason_codes(cluster: Cluster, expected: set[str], seconds: float =
 def test_health_reports_a_missing_statefulset_as_unhealthy(cluster: Cluster) -> None:
     health = cluster.run_module("pc_health")
     assert not health["healthy"] and get_reason_codes(health) == {"set_missing"} and not health["changed"]
+    (reason,) = health["reasons"]
+    assert f"Namespace {cluster.namespace}" in reason["message"] and "runbook" in reason["next"]
 
 
 def test_health_wait_that_times_out_fails_with_the_reason_code(cluster: Cluster) -> None:

@@ -21,12 +21,11 @@ from tests.integration.support.members.crashes import (
     crash_members,
     list_memory_limits,
 )
-from tests.integration.support.playbooks.backup_runs import PASSWORD
 from tests.integration.support.playbooks.call_health import get_reason_codes, get_reason_codes_with_members
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete, run_until_killed
 from tests.integration.support.playbooks.runbook import EXAMPLE_REPOSITORY
 from tests.integration.support.playbooks.upgrade_runs import IMAGE_PREFIX, read_member_versions
-from tests.integration.support.services.s3 import ACCESS_KEY, S3, SECRET_KEY
+from tests.integration.support.services.s3 import S3
 from tests.real.support.members import RealCluster
 from tests.real.support.missing_records import count_missing_values, list_followers
 from tests.support.messages import mentions
@@ -371,15 +370,9 @@ def test_runbook_restores_a_cluster_from_only_the_repository_and_the_keys(
         open_runbook(members, tmp_path),
         S3(backup_site),
     )
-    files = {
-        "password.txt": PASSWORD,
-        "id.txt": ACCESS_KEY,
-        "key.txt": SECRET_KEY,
-        f"{NAME}.key": "0123456789abcdef" * 4,
-    }
-    for name, text in files.items():
-        (tmp_path / name).write_text(text)
+    (tmp_path / f"{NAME}.key").write_text("0123456789abcdef" * 4)
     s3.apply_credentials(cluster=members)
+    runbook.save_repository_secret()
     key_file = {"pc_backup_signing_key_file": f"{tmp_path}/{NAME}.key"}
     run = members.play_successfully("backup", **key_file, **s3.backup_variables)
     backup_id = run.last_result("pc_backup")["id"]

@@ -72,13 +72,7 @@ def test_scheduled_jobs_create_a_backup_run_a_restore_test_and_publish_metrics(c
     assert snapshot["metadata"]["annotations"]["note"] == text
     assert "passed the restore test" in wait_for_success(cluster, start_job(cluster, "drill"))
     wait_for_success(cluster, start_job(cluster, "status"))
-    path = f"/api/v1/namespaces/{cluster.namespace}/services/{NAME}-metrics:metrics/proxy/metrics"
-    lines = [
-        line for line in kubectl("get", "--raw", path).splitlines() if line.startswith("placement_center_")
-    ]
-    values = {
-        line.partition("{")[0].removeprefix("placement_center_"): float(line.split()[-1]) for line in lines
-    }
+    values = read_pushed_metrics(cluster)
     assert (
         values["healthy"] == 1
         and values["restore_test_timestamp_seconds"] > values["backup_timestamp_seconds"] > 0
@@ -214,12 +208,26 @@ def test_scheduled_jobs_back_up_and_restore_test_a_v0_4_cluster_without_a_broker
     assert "passed the restore test" in log and read_secret(cluster)["password"] not in log
 
 
+def read_pushed_metrics(cluster):
+    path = f"/api/v1/namespaces/{cluster.namespace}/services/{NAME}-metrics:metrics/proxy/metrics"
+    samples = re.findall(r"(?m)^placement_center_(\w+)\S* (\S+)$", kubectl("get", "--raw", path))
+    return {name: float(value) for name, value in samples}
+
+
+def check_default_status_job_measures_the_broker(cluster):
+    create_schedules(cluster, "status")
+    assert "unknown_fact" not in wait_for_success(cluster, start_job(cluster, "status"))
+    values = read_pushed_metrics(cluster)
+    assert (values["broker_certificate_current"], values["broker_failed_writes"]) == (1, 0)
+
+
 @pytest.mark.long
 def test_scheduled_jobs_probe_mqtt_and_include_the_broker_in_the_backup(cluster, drill_namespace):
-    """The Jobs run in a user's own image, because the default image has no MQTT client."""
+    """The probe runs in a user's own image, because the default image has no MQTT client."""
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
     deploy_cluster(cluster, pc_image="ghcr.io/robustmq/robustmq:v0.4.11")
     cluster.play_successfully("broker")
+    check_default_status_job_measures_the_broker(cluster)
     variables = {"pc_status_probe": True, "pc_drill_namespace": drill_namespace}
     create_schedules(
         cluster, "backup", "drill", "status", pc_schedule_image=job_image.load_own_image(), **variables
@@ -232,8 +240,7 @@ def test_scheduled_jobs_probe_mqtt_and_include_the_broker_in_the_backup(cluster,
     assert "passed the restore test" in drill_log
     assert read_secret(cluster)["password"] not in backup_log + drill_log
     wait_for_success(cluster, start_job(cluster, "status"))
-    path = f"/api/v1/namespaces/{cluster.namespace}/services/{NAME}-metrics:metrics/proxy/metrics"
-    assert re.search(r"(?m)^placement_center_messages_flow\S* 1$", kubectl("get", "--raw", path))
+    assert read_pushed_metrics(cluster)["messages_flow"] == 1
 
 
 @pytest.mark.long

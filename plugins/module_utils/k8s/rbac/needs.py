@@ -133,6 +133,8 @@ def for_schedule(params: Options) -> list[Need]:
     if params["schedules"] is None:
         return []
     needs = [table.OBSERVE, table.SHOW_STATUS, table.RUN_MOVERS, table.SCHEDULE]
+    if "status" in params["schedules"]:
+        needs.append(table.FORWARD_PORTS)
     if "backup" in params["schedules"]:
         needs += [
             table.CONFINE_JOBS,
@@ -145,7 +147,7 @@ def for_schedule(params: Options) -> list[Need]:
 
 
 def for_job(playbook: str, backup_source: str = "live") -> list[Need]:
-    """Return what the Role of a scheduled Job grants, apart from Secrets whose names the user has chosen.
+    """Return what the Role of a scheduled Job grants, apart from the rules for Secrets and the broker's pod.
 
     That is less than the playbook's file in docs/permissions grants. So the code of ``status``, ``backup``
     and ``drill`` still handles a denied request where it can do without the answer.

@@ -45,6 +45,12 @@ def read_secrets(names: t.Iterable[str]) -> Need:
     return Need(OPERATOR, "read Secrets", (_in_namespace("", "secrets", "get", joined),) if joined else ())
 
 
+def forward_ports(pods: t.Sequence[str]) -> Need:
+    """Return the need to forward ports of only these pods."""
+    rules = tuple(rule._replace(names=" ".join(pods)) for rule in FORWARD_PORTS.rules)
+    return FORWARD_PORTS._replace(rules=rules)
+
+
 def change_secret(name: str) -> Need:
     """Return the need to read and change one Secret, whose name the user has chosen."""
     return Need(

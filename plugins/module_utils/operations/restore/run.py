@@ -280,7 +280,9 @@ class Restore(LoopOperation[RestoreState]):
                 summary += " Messages that members or a managed broker stored after that backup are lost."
             if self.restore_plan.stored_backup and self.restore_plan.stored_backup.found_in != "cluster":
                 self.result["not_restored"] = list(NOT_IN_BACKUPS)  # the namespace was lost
-                summary += f" If the cluster had these, they did not return: {'; '.join(NOT_IN_BACKUPS)}."
+                summary += (
+                    f" No backup has these, so recreate any that you miss: {'; '.join(NOT_IN_BACKUPS)}."
+                )
                 if self.ctx.params["signing_key_file"]:
                     secret_name = get_signing_key_secret_name(self.ctx.name)
                     summary += (

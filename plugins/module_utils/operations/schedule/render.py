@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 
 from ...base.aliases import Object, Options
 from ...base.version import COLLECTION_VERSION
-from ...cluster.broker_names import get_credentials_name
+from ...cluster.broker_names import get_credentials_name, get_pod_name
 from ...cluster.names import KEY_PREFIX, get_cronjob_name, get_pushgateway_name
 from ...cluster.schedule_names import CLUSTER_LABEL, CONTAINER, JOB_VARIABLE, VERSION_ANNOTATION, build_labels
 from ...k8s.rbac import needs, table
@@ -149,9 +149,11 @@ def _list_job_needs(spec: ScheduleSpec, playbook: str, variables: Options) -> li
         return [*granted, table.read_secrets([spec.tls_secret])]
     if playbook == "drill":
         return [*granted, table.read_secrets(spec.pod_secrets)]
-    if not variables.get("pc_status_probe"):
-        return granted
-    logins = map(get_credentials_name, list_possible_broker_names(spec.name))
+    brokers = list_possible_broker_names(spec.name)
+    if not variables.get("pc_status_probe"):  # the alerts need the broker's certificate and failed writes
+        pods = [get_pod_name(broker) for broker in brokers]
+        return [*granted, table.forward_ports(pods), table.read_secrets([spec.tls_secret])]
+    logins = map(get_credentials_name, brokers)
     secrets = [variables["pc_mqtt_secret"]] if variables.get("pc_mqtt_secret") else list(logins)
     return [*granted, table.FORWARD_PORTS, table.read_secrets([*secrets, spec.tls_secret])]
 

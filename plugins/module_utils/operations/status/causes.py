@@ -11,9 +11,9 @@ from ...base.aliases import Object
 from ...base.errors import PcError
 from ...cluster.advice import adapt_hints_to_cluster
 from ...cluster.model import Health, Observation, Reason
+from ...cluster.names import is_terminating
 from ...engine.context import ModuleContext
 from ...engine.manual_scaling import detect_manual_scaling
-from ...k8s.namespaces import is_namespace_terminating
 from ...records.journal import format_unfinished_restore_hint, get_backup_id_of_unfinished_restore
 from ...records.names import get_restore_journal_config_map_name
 
@@ -36,7 +36,10 @@ def explain_health_problems(
             and (scaling := detect_manual_scaling(ctx, statefulset, observed=(observation, health)))
         ):
             return _put_manual_scaling_first(health, scaling.reason)
-    return replace(health, healthy=False, reasons=(cause, *health.reasons)) if cause else health
+    if cause is None:
+        return health
+    others = (reason for reason in health.reasons if reason.code != cause.code)
+    return replace(health, healthy=False, reasons=(cause, *others))
 
 
 def find_unfinished_restore(ctx: ModuleContext) -> Reason | None:
@@ -50,7 +53,14 @@ def find_unfinished_restore(ctx: ModuleContext) -> Reason | None:
 
 
 def _find_namespace_deletion(ctx: ModuleContext) -> Reason | None:
-    if not is_namespace_terminating(ctx.kube, ctx.namespace):
+    namespace = ctx.kube.get("Namespace", ctx.namespace)
+    if namespace is None:
+        hint = (
+            'Check ``pc_namespace``. If the namespace was deleted, follow "The namespace was deleted" in the'
+            " disaster runbook. Only for a new cluster, run the ``deploy`` playbook."
+        )
+        return Reason("set_missing", f"Namespace {ctx.namespace} does not exist.", hint=hint)
+    if not is_terminating(namespace):
         return None
     hint = (
         "To get the cluster back, run the ``recover`` playbook. It keeps the volumes, lets the deletion of"

@@ -29,7 +29,10 @@ from ...server.mqtt_calls import MqttClient
 if t.TYPE_CHECKING:
     from ...engine.clients.probe import ClientProbe
 
-PORT_FORWARD_HINT = "Grant this account the Role in ``docs/permissions/observer.yml``."
+PORT_FORWARD_HINT = (
+    "Grant this account the Role in ``docs/permissions/observer.yml``. For a scheduled check, run the"
+    " ``schedule`` playbook again."
+)
 
 
 @dataclass

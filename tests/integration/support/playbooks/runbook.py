@@ -16,7 +16,11 @@ import subprocess
 import textwrap
 import typing as t
 
-from tests.integration.support.cluster import Cluster, Object, PlaybookResult
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backups.outside_copies import (
+    format_save_command,
+)
+
+from tests.integration.support.cluster import NAME, Cluster, Object, PlaybookResult
 from tests.integration.support.playbooks.hint_follower import list_offered_commands
 from tests.real.support.members import STEP_TIMEOUTS
 from tests.support.documented import RST
@@ -66,6 +70,11 @@ class Runbook:
     def save(self, name: str, file_name: str, replacements: dict[str, str]) -> None:
         """Write a code block to a file in the working directory."""
         (self.folder / file_name).write_text(self._fill_in(read_block(name), replacements))
+
+    def save_repository_secret(self) -> None:
+        """Save the Secret in the working directory, with the command that a first backup prints."""
+        exit_code, output = self._run_shell(format_save_command(f"{NAME}-backup", self.cluster.namespace))
+        assert exit_code == 0, output
 
     def run(self, name: str, replacements: dict[str, str] | None = None, **variables: t.Any) -> str:
         """Run every command of a code block, assert that each succeeds, and return their output.

@@ -48,7 +48,9 @@ def read_job_rules(playbook, **variables):
     """Return the permissions of a Job's Role and ClusterRole, by kind."""
     variables = {playbook: {"pc_drill_namespace": "scratch", **variables}}
     objects = render.build_objects(
-        render.ScheduleSpec("mq", NAME, {playbook: "@daily"}, COLLECTION, variables=variables)
+        render.ScheduleSpec(
+            "mq", NAME, {playbook: "@daily"}, COLLECTION, variables=variables, tls_secret="broker-tls"
+        )
     )
     roles = [obj for obj in objects if "rules" in obj and obj["metadata"].get("namespace") != "scratch"]
     return {role["kind"]: flatten_rules(role["rules"]) for role in roles}
@@ -83,12 +85,13 @@ def test_rbac_rules_let_a_scheduled_job_change_only_what_its_backup_source_needs
     assert (("", "nodes", "list", "") in granted["ClusterRole"]) == (source == "cold")
 
 
-def test_scheduled_status_job_only_reads_and_has_no_access_to_secrets():
+def test_scheduled_status_job_only_reads_and_its_only_secret_is_the_brokers_certificate():
     granted = set().union(*read_job_rules("status").values())
-    assert {entry[1:3] for entry in granted if entry[2] not in ("get", "list", "watch")} == {
-        ("pods/proxy", "create")
+    assert {entry[1:] for entry in granted if entry[2] not in ("get", "list", "watch")} == {
+        ("pods/proxy", "create", ""),
+        ("pods/portforward", "create", "broker-101"),
     }
-    assert "secrets" not in {entry[1] for entry in granted}
+    assert {entry[2:] for entry in granted if entry[1] == "secrets"} == {("get", "broker-tls")}
 
 
 def test_schedule_playbook_forwards_exactly_the_variables_that_scheduled_jobs_accept():
