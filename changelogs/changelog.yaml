@@ -847,8 +847,8 @@ releases:
         drops. The broker stops while a reserve of up to 1.5 GiB is left, ``status``
         fails with ``volume_full``, and the broker starts by itself when the volume
         has free space.
-      - broker - a last will arrives once instead of up to four times, and no longer
-        freezes a member while the will's topic is created.
+      - broker - only the broker sends last wills. Subscribers get fewer copies,
+        and a will no longer freezes a member while the will's topic is created.
       - broker - a new pod admits clients only when the members reach it, so a subscription
         that it acknowledges delivers.
       - broker - a power loss takes the acknowledged messages of the last 0.2 seconds,

@@ -34,7 +34,7 @@ def broker(members):
     return ManagedBroker.deploy(members)
 
 
-def test_last_will_arrives_once(cluster, broker):
+def test_last_will_arrives_once_but_that_of_a_persistent_session_once_for_each_member(cluster, broker):
     agents = [Endpoint(f"{pod['status']['podIP']}:{settings.PORT}") for pod in cluster.list_member_pods()]
 
     def read_counts():
@@ -47,10 +47,11 @@ def test_last_will_arrives_once(cluster, broker):
         watcher.publish_until_accepted("wills", "first")
         watcher.subscribe("wills")
         for will in wills:
-            Connection(broker.address, broker.superuser, will=will).close()
+            Connection(broker.address, broker.superuser, will=will, keep_session=will in wills[10:]).close()
         wait_for_payloads(watcher, wills)
         time.sleep(5)
-    assert len([each for each in watcher.received if each.payload != "first"]) == len(wills)
+    payloads = [each.payload for each in watcher.received]
+    assert [payloads.count(payload) for _topic, payload in wills] == [1] * 10 + [len(agents)] * 10
 
 
 def test_every_topic_that_several_clients_have_created_soon_works_and_keeps_its_messages_in_a_crash(
