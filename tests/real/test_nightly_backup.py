@@ -14,7 +14,13 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.login import read_secret
 from tests.integration.support.playbooks.backup_runs import PASSWORD, read_verified_manifest
 from tests.integration.support.playbooks.monitoring_runs import set_up_monitoring
-from tests.integration.support.playbooks.schedule_runs import NEVER, start_job, wait_for_success
+from tests.integration.support.playbooks.schedule_runs import (
+    NEVER,
+    create_schedules,
+    read_pushed_metrics,
+    start_job,
+    wait_for_success,
+)
 from tests.integration.support.services.monitoring import load_schedule_images
 from tests.integration.support.services.s3 import S3, SECRET_KEY
 from tests.real.support.broker import ManagedBroker
@@ -75,3 +81,12 @@ def test_cronjob_in_the_default_image_backs_up_and_its_failure_raises_an_alert(
     kubectl("delete", "secret", f"{NAME}-backup", "-n", cluster.namespace)
     kubectl("create", "-f", str(tmp_path / f"{NAME}-backup.yml"))
     assert s3.run_restic("snapshots") == 0
+
+
+def test_default_status_job_checks_the_certificate_and_the_failed_writes(cluster: RealCluster) -> None:
+    cluster.server.skip_unless_profile("v0_4", "it has no managed broker")
+    ManagedBroker.deploy(cluster)
+    create_schedules(cluster, "status")
+    assert "unknown_fact" not in wait_for_success(cluster, start_job(cluster, "status"))
+    values = read_pushed_metrics(cluster)
+    assert (values["broker_certificate_current"], values["broker_failed_writes"]) == (1, 0)

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 import typing as t
 import uuid
 
@@ -41,3 +42,10 @@ def wait_for_success(cluster: Cluster, job: str) -> str:
     log = read_log(cluster, job)
     assert status.get("succeeded"), log
     return log
+
+
+def read_pushed_metrics(cluster: Cluster) -> dict[str, float]:
+    """Return what the status Job has pushed, by the metric's name without its prefix."""
+    path = f"/api/v1/namespaces/{cluster.namespace}/services/{NAME}-metrics:metrics/proxy/metrics"
+    samples = re.findall(r"(?m)^placement_center_(\w+)\S* (\S+)$", kubectl("get", "--raw", path))
+    return {name: float(value) for name, value in samples}
