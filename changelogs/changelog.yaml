@@ -884,7 +884,8 @@ releases:
       - status - a new managed broker no longer reports ``broker_writes_failed`` for
         its own statistics.
       - status - fails with ``clients_not_measured``, instead of warning, if ``pc_status_probe=true``
-        can send no test message.
+        can send no test message. On the profiles ``contract`` and ``v0_1``, which ignored
+        that variable, it warns with the same code.
       - status - reports an unfinished restore first, also while the members are healthy,
         and advises no playbook that an unfinished restore or backup blocks.
       - storage, config - the summary no longer advises connecting brokers before

@@ -40,6 +40,12 @@ def test_health_wait_that_times_out_fails_with_the_reason_code(cluster: Cluster)
     assert health["failed"] and health["reason"] == "set_missing" and health["waited_seconds"] >= 2
 
 
+def test_health_warns_if_the_profile_does_not_support_the_requested_probe(running_cluster: Cluster) -> None:
+    health = running_cluster.run_module("pc_health", probe=True)
+    assert health["healthy"] and health["messages_flow"] is None, health
+    assert "clients_not_measured" in {each["code"] for each in health["concerns"]}
+
+
 @pytest.mark.core
 @pytest.mark.gate
 def test_health_reports_each_fault_of_a_running_member_with_its_reason_code(running_cluster: Cluster) -> None:

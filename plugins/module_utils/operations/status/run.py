@@ -239,6 +239,9 @@ def _explain_and_report(
             broker_view, notes = build_view(managed_broker, not mqtt.problems, mqtt.describe()), []
         else:
             notes = [*mqtt.describe(), *notes]
+    elif statefulset and params["probe"]:
+        text = f"The profile {observer.profile.name} does not support MQTT test messages, so none was sent."
+        warnings.append(Reason("clients_not_measured", text, hint="Leave ``pc_status_probe`` unset."))
     if params["protection"] and not _is_api_unusable(observation):
         from ...cluster.volumes.shared_folders import warn_about_shared_folders
         from ...engine.volumes.broker_pvc_act import read_view
