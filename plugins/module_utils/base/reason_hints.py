@@ -418,7 +418,8 @@ HINT_BY_CODE = {
     ),
     "no_survivor": (
         "Run the ``restore`` playbook with ``pc_backup_id=latest`` to rebuild the cluster from its newest"
-        " backup."
+        " backup. If the namespace was deleted, follow \"Only the backups are left\" in the disaster "
+        "runbook instead, which first puts the Secrets back."
     ),
     "quorum_lives": (
         "The cluster still has a quorum, so replace only the lost volumes. Run the ``replace_member`` "

@@ -18,7 +18,8 @@ codes:
 
       *To confirm:* Run ``kubectl get pvc,pv``.
     hint: >-
-      Run the ``restore`` playbook with ``pc_backup_id=latest`` to rebuild the cluster from its newest backup.
+      Run the ``restore`` playbook with ``pc_backup_id=latest`` to rebuild the cluster from its newest backup. If the namespace was deleted, follow
+      "Only the backups are left" in the disaster runbook instead, which first puts the Secrets back.
   quorum_lives:
     meaning: |
       Most members have lost their volumes, but the cluster accepts writes: it never lost its quorum, or regained the quorum during the recovery.
