@@ -31,7 +31,16 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.render.s
 )
 
 from tests.compatibility.recordings import NAME, load
-from tests.integration.support.playbooks.releases import FIFTH, FIRST, FOURTH, SECOND, SEVENTH, SIXTH, THIRD
+from tests.integration.support.playbooks.releases import (
+    EIGHTH,
+    FIFTH,
+    FIRST,
+    FOURTH,
+    SECOND,
+    SEVENTH,
+    SIXTH,
+    THIRD,
+)
 from tests.support.manifests import build_manifest
 
 OMITTED = dict.fromkeys(STATEFULSET_SPEC)
@@ -66,6 +75,11 @@ def test_cluster_and_its_backup_are_outdated_until_the_layout_is_recorded(releas
     converted = annotate(statefulset, stamp.FINISHED_ANNOTATIONS)
     assert not stamp.check_layout(converted) and not stamp.build_start_annotations(converted)
     assert layout.get_layout(export_object(converted, "StatefulSet", "apps/v1")) == layout.LAYOUT
+
+
+@pytest.mark.parametrize("release", [EIGHTH, f"{EIGHTH}/v0_4"])
+def test_cluster_of_release_0_7_0_has_the_first_recorded_layout(release):
+    assert layout.get_layout(load_statefulset(release)) == 1
 
 
 def test_statefulset_whose_template_another_tool_wrote_needs_no_conversion():

@@ -80,7 +80,8 @@ def test_every_manifest_is_signed_and_converts_to_todays_schema_without_loss(rel
         assert stored.find_problem(read_keys(release)) == "" and stored.text == files["manifest.json"]
         rewritten = signed_manifest.sign_manifest(stored.content, b"another key")
         assert rewritten.content == stored.content and rewritten.header.schema == manifest_schemas.SCHEMA
-        assert list_lost_values(stored.fields, rewritten.fields) == [".schema"]
+        changed = [] if stored.header.schema == manifest_schemas.SCHEMA else [".schema"]
+        assert list_lost_values(stored.fields, rewritten.fields) == changed
 
 
 def test_recordings_have_every_earlier_schema():

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What 0.4.0 to 0.6.0 added loads: the broker's listeners, Service and size, and trials."""
+"""What 0.4.0 and later releases store loads: the broker's listeners, Service and size, and trials."""
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backups import catalog, manifests
@@ -28,10 +28,11 @@ from tests.compatibility.recordings import (
     load_newest_receipt,
     read_keys,
 )
-from tests.integration.support.playbooks.releases import FIFTH, SEVENTH, SIXTH
+from tests.integration.support.playbooks.releases import EIGHTH, FIFTH, SEVENTH, SIXTH
 
-RELEASE_0_4, RELEASE_0_5, RELEASE_0_6 = (f"{commit}/v0_4" for commit in (FIFTH, SIXTH, SEVENTH))
-each_release = pytest.mark.parametrize("release", [RELEASE_0_4, RELEASE_0_5, RELEASE_0_6])
+RECORDINGS = [f"{commit}/v0_4" for commit in (FIFTH, SIXTH, SEVENTH, EIGHTH)]
+RELEASE_0_4, RELEASE_0_5, RELEASE_0_6, RELEASE_0_7 = RECORDINGS
+each_release = pytest.mark.parametrize("release", RECORDINGS)
 
 
 def read_settings(release):
@@ -61,13 +62,14 @@ def test_volume_size_read_from_a_stored_broker_is_the_new_size_after_an_expansio
 
 
 @pytest.mark.parametrize(
-    "release, copies", [(RELEASE_0_4, [1, 2, 3]), (RELEASE_0_5, [1, 2, 3]), (RELEASE_0_6, [3, 3, 3])]
+    "release, copies",
+    [(RELEASE_0_4, [1, 2, 3]), (RELEASE_0_5, [1, 2, 3]), (RELEASE_0_6, [3, 3, 3]), (RELEASE_0_7, [3, 3, 3])],
 )
 def test_backup_manifest_loads_with_every_volume_and_the_broker_service_settings(release, copies):
     manifest, _row = load_manifest(release, "backup")
     sources = [manifest.find_volume_for_member(each).source.ordinal for each in (1, 2, 3, 101)]
     assert sources == [*copies, 101]
-    assert bool(manifest.session_cutoff) is (release == RELEASE_0_6)
+    assert bool(manifest.session_cutoff) is (release in (RELEASE_0_6, RELEASE_0_7))
     assert manifests.read_broker_settings(manifest) == read_settings(release)
 
 

@@ -172,7 +172,7 @@ def prepare_step(cluster: Cluster, step: str) -> None:
         else:
             Messages(cluster).publish(topics=3, replicas=2)
     if step == "restic":
-        backup_runs.create_repository(cluster)
+        backup_runs.create_repository(cluster, storageClassName=XFS["pc_storage_class"])
     if step == "members_differ":
         leave_a_session_on_one_member(RealCluster.for_server(REFERENCE_SERVER, cluster.namespace), "meter-7")
     if step == "many_files":

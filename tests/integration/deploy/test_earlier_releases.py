@@ -20,11 +20,10 @@ from tests.real.support.mqtt import Credentials
 from tests.scripts.stored_data import BROKER_SETTINGS, V0_4_DEPLOY
 
 pytestmark = pytest.mark.long
+WITHOUT_AGENT = (releases.THIRD, releases.FOURTH, releases.FIFTH, releases.SIXTH, releases.SEVENTH)
 
 
-@pytest.mark.parametrize(
-    "release", [releases.THIRD, releases.FOURTH, releases.FIFTH, releases.SIXTH, releases.SEVENTH]
-)
+@pytest.mark.parametrize("release", [*WITHOUT_AGENT, releases.EIGHTH])
 def test_cluster_and_backup_of_an_earlier_release_allow_deploy_restore_upgrade_and_destroy(
     cluster, release, tmp_path
 ):
@@ -34,9 +33,13 @@ def test_cluster_and_backup_of_an_earlier_release_allow_deploy_restore_upgrade_a
     backup_id = backup_runs.create_backup(cluster)["id"]
     del cluster.env["ANSIBLE_COLLECTIONS_PATH"]
 
-    assert "policy_untested" in cluster.play("status").output
-    assert "test that NetworkPolicy" in cluster.play_successfully("deploy", "--check").output
-    deploy_and_expect_new_guard(cluster)
+    if release in WITHOUT_AGENT:
+        assert "policy_untested" in cluster.play("status").output
+        assert "test that NetworkPolicy" in cluster.play_successfully("deploy", "--check").output
+        deploy_and_expect_new_guard(cluster)
+    else:
+        assert "layout_outdated" not in cluster.play_successfully("status").output
+        cluster.play_successfully("deploy", **V0_4_DEPLOY)
 
     run = restore_runs.run_restore(cluster, backup_id)
     assert run.exit_code == 0 and restore_runs.read_journal(cluster)["ended"] == "done", run.output

@@ -55,9 +55,9 @@ def create_pvc(cluster: Cluster, name: str, size: str, **extra_spec: t.Any) -> N
     kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(pvc))
 
 
-def create_repository(cluster: Cluster, size: str = "1Gi", password: str = PASSWORD) -> None:
+def create_repository(cluster: Cluster, size: str = "1Gi", password: str = PASSWORD, **spec: t.Any) -> None:
     """Create a PVC for a restic repository, and the Secret with the repository's password."""
-    create_pvc(cluster, "repository", size)
+    create_pvc(cluster, "repository", size, **spec)
     apply_restic_secret(cluster, RESTIC_PASSWORD=password)
 
 
