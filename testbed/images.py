@@ -114,10 +114,21 @@ def list_shared_libraries(*programs: str) -> list[str]:
     return sorted(set(re.findall(r"(/\S+) \(0x", run_command(["ldd", *programs]))))
 
 
+def read_shared_libraries(*programs: str) -> dict[str, bytes]:
+    """Return the shared libraries of host binaries, keyed by path in the image.
+
+    An image has no ld.so.cache, so the loader searches only its default folders.
+    """
+    files = {}
+    for path in map(Path, list_shared_libraries(*programs)):
+        folder = "lib64" if path.is_relative_to("/lib64") else "lib/x86_64-linux-gnu"
+        files[f"{folder}/{path.name}"] = path.read_bytes()
+    return files
+
+
 def read_host_binaries(*programs: str) -> dict[str, bytes]:
     """Return the contents of host binaries and their shared libraries, keyed by path in the image."""
-    libraries = list_shared_libraries(*programs)
-    return {path.lstrip("/"): Path(path).read_bytes() for path in (*programs, *libraries)}
+    return {path.lstrip("/"): Path(path).read_bytes() for path in programs} | read_shared_libraries(*programs)
 
 
 def read_shell_files() -> dict[str, bytes]:

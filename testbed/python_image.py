@@ -29,8 +29,7 @@ def build_spec(binaries: Mapping[str, Path]) -> oci.ImageSpec:
         if path.suffix in (".py", ".so") and _OMITTED_FOLDERS.isdisjoint(path.relative_to(library).parts)
     }
     extensions = [str(path) for name in _LINKED_MODULES for path in library.glob(f"lib-dynload/{name}.*")]
-    for path in images.list_shared_libraries(str(python), *extensions):
-        files[path.lstrip("/")] = Path(path).read_bytes()
+    files |= images.read_shared_libraries(str(python), *extensions)
     with tempfile.NamedTemporaryFile() as stripped:
         run_command(["strip", "-o", stripped.name, python])
         files[f"usr/local/bin/{python.name}"] = Path(stripped.name).read_bytes()
