@@ -116,11 +116,15 @@ def _get_imports(statement: ast.stmt) -> list[ast.alias]:
 
 
 def _strip(source: str, tree: ast.Module, used: set[str]) -> str:
-    """Return a file without comments, docstrings and unused definitions. Every line keeps its number."""
+    """Return a file without comments, docstrings, parameter types and unused definitions.
+
+    Every line keeps its number.
+    """
     lines = source.split("\n")
     for token in tokenize.generate_tokens((f"{line}\n" for line in source.split("\n")).__next__):
         if token.type == tokenize.COMMENT:
             lines[token.start[0] - 1] = lines[token.start[0] - 1][: token.start[1]].rstrip()
+    _remove_parameter_types(lines, tree)
 
     def replace(node: ast.stmt, text: str) -> None:
         first = min(each.lineno for each in (node, *getattr(node, "decorator_list", ())))
@@ -136,3 +140,13 @@ def _strip(source: str, tree: ast.Module, used: set[str]) -> str:
         elif not _is_needed(statement, used):
             replace(statement, "")
     return "\n".join(lines)
+
+
+def _remove_parameter_types(lines: list[str], tree: ast.Module) -> None:
+    """Remove each annotation of a parameter that fits on one line. Columns count bytes."""
+    parameters = [node for node in ast.walk(tree) if isinstance(node, ast.arg)]
+    for each in sorted(parameters, key=lambda each: each.col_offset, reverse=True):
+        if each.lineno == each.end_lineno:
+            line = lines[each.lineno - 1].encode()
+            line = line[: each.col_offset] + each.arg.encode() + line[each.end_col_offset :]
+            lines[each.lineno - 1] = line.decode()

@@ -94,7 +94,8 @@ def test_packed_files_define_every_name_that_they_use_and_import_nothing_late() 
     for name, text in zip(parts[::2], parts[1::2]):
         scope = symtable.symtable(text, name, "exec")
         defined = {each.get_name() for each in scope.get_symbols() if each.is_local()}
-        assert list_global_names(scope) <= {*defined, *dir(builtins)}, name
+        # Since Python 3.14, the compiler adds the last name to a file with annotated variables.
+        assert list_global_names(scope) <= {*defined, *dir(builtins), "__conditional_annotations__"}, name
         tree = ast.parse(text)
         imports = [node for node in ast.walk(tree) if isinstance(node, ast.Import | ast.ImportFrom)]
         assert all(node in tree.body for node in imports), name
@@ -116,7 +117,11 @@ def test_installed_agent_runs_from_its_folder_alone_and_passes_on_the_environmen
     program = f"import {modules}; socket.getaddrinfo('localhost', 1); print(open('/proc/self/maps').read())"
     libraries = re.findall(r"/\S+\.so\b", run([*agent.PYTHON_COMMAND, "-c", program], {}))
     assert libraries and all(path.startswith(str(tmp_path)) for path in libraries)
-    assert not list(tmp_path.rglob("*ssl*"))
+    assert not [*tmp_path.rglob("libssl*"), *tmp_path.rglob("_ssl*")]
+
+    # No import of a duty loads these: a module, a submodule of a loaded package, and an extension.
+    program = "import colorsys, encodings.cp1252, cmath, pathlib; print(*pathlib.Path('/').glob('pro?'))"
+    assert run([*agent.PYTHON_COMMAND, "-c", program], {}) == "/proc\n"
 
     prefix = command.split_command(build_spec(Settings([], port=port))["containers"][0])[0]
     assert run([*prefix, "/usr/bin/env"], {"PYTHONPATH": "/other"}) == "PYTHONPATH=/other\n"
