@@ -21,16 +21,17 @@ class _Requirement(t.NamedTuple):
     install_command: str  # for a machine that cannot reach conda-forge
 
 
+_GO_TOOLCHAIN = "go1.27.5"  # the Go of conda-packages.txt downloads it, and checks its checksum
 _REQUIREMENTS = {
     "go": _Requirement(
         "go",
-        (1, 26),
-        "curl -fL https://go.dev/dl/go1.26.3.linux-amd64.tar.gz | tar -xz -C ~ --one-top-level=go1.26"
-        " --strip-components=1 && export PATH=~/go1.26/bin:$PATH",
+        (1, 27),
+        f"curl -fL https://go.dev/dl/{_GO_TOOLCHAIN}.linux-amd64.tar.gz | tar -xz -C ~ --one-top-level=go1.27"
+        " --strip-components=1 && export PATH=~/go1.27/bin:$PATH",
     ),
     "cargo": _Requirement(
         "rust",
-        (1, 90),  # what the locked crates ask for
+        (1, 96),  # rust-version in member/Cargo.toml
         "curl -fL https://sh.rustup.rs | sh -s -- -y && export PATH=~/.cargo/bin:$PATH",
     ),
 }
@@ -78,7 +79,7 @@ def build_environment(*tools: str) -> dict[str, str]:
 def _add_to_environment(tool: str, prefix: Path, environment: Mapping[str, str]) -> dict[str, str]:
     path = f"{prefix / 'bin'}:{environment.get('PATH', os.defpath)}"
     if tool == "go":
-        return {**environment, "PATH": path, "GOROOT": str(prefix / "go")}
+        return {**environment, "PATH": path, "GOROOT": str(prefix / "go"), "GOTOOLCHAIN": _GO_TOOLCHAIN}
     # Unless this folder is on the PATH, cargo prefers the clippy and rustfmt in it to its own.
     rustup_bin = Path(environment.get("CARGO_HOME") or Path.home() / ".cargo", "bin")
     return {**environment, "PATH": f"{path}:{rustup_bin}"}

@@ -3,7 +3,7 @@
 
 module robustmq.placement_center/testbed/coredns
 
-go 1.26.0
+go 1.27.0
 
 require github.com/coredns/coredns v1.15.0
 

@@ -3,7 +3,7 @@
 
 module robustmq.placement_center/testbed/kube-state-metrics
 
-go 1.26.0
+go 1.27.0
 
 tool k8s.io/kube-state-metrics/v2
 

@@ -3,7 +3,7 @@
 
 module robustmq.placement_center/testbed/kube
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/spf13/cobra v1.10.2

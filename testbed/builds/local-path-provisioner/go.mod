@@ -3,7 +3,7 @@
 
 module robustmq.placement_center/testbed/local-path-provisioner
 
-go 1.26.3
+go 1.27.0
 
 tool github.com/rancher/local-path-provisioner
 

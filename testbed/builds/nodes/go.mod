@@ -3,7 +3,7 @@
 
 module robustmq.placement_center/testbed/nodes
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/container-storage-interface/spec v1.13.0 // indirect

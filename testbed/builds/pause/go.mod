@@ -3,4 +3,4 @@
 
 module robustmq.placement_center/testbed/pause
 
-go 1.26.0
+go 1.27.0

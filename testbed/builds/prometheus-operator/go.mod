@@ -3,7 +3,7 @@
 
 module robustmq.placement_center/testbed/prometheus-operator
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/prometheus-operator/prometheus-operator/cmd/operator
 

@@ -3,7 +3,7 @@
 
 module robustmq.placement_center/testbed/rclone
 
-go 1.26.0
+go 1.27.0
 
 require github.com/rclone/rclone v1.76.0
 

@@ -3,7 +3,7 @@
 
 module robustmq.placement_center/testbed/restic
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/restic/restic/cmd/restic
 

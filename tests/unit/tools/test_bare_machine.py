@@ -62,8 +62,8 @@ def bin_folder(tmp_path, monkeypatch):
 
 def test_testbed_checks_install_the_missing_programs_that_the_go_and_rust_tests_call(bin_folder):
     write_script(bin_folder / "gofmt")
-    write_script(bin_folder / "go", 'echo 1.26; [ "$1" != test ] || { mkfs.xfs && mkfs.ext4 && losetup; }')
-    write_script(bin_folder / "cargo", 'echo 1.95; [ "$1" != test ] || env kill')
+    write_script(bin_folder / "go", 'echo 1.27; [ "$1" != test ] || { mkfs.xfs && mkfs.ext4 && losetup; }')
+    write_script(bin_folder / "cargo", 'echo 1.100; [ "$1" != test ] || env kill')
     testbed_checks.main("test")
     assert (paths.CACHE_DIR / "testbed-test.passed").exists()
 

@@ -46,7 +46,7 @@ impl LogStore {
     fn entries(&self, from: Bound<u64>, to: Bound<u64>) -> Result<Vec<Entry>, BoxError> {
         let table = self.disk.database()?.begin_read()?.open_table(ENTRIES)?;
         let mut found = Vec::new();
-        for row in table.range::<u64>((from, to))? {
+        for row in table.range((from, to))? {
             found.push(serde_json::from_slice(row?.1.value())?);
         }
         Ok(found)
