@@ -151,7 +151,7 @@ def find_python(find: Callable[[], Interpreter | None]) -> Interpreter:
 
 def choose_requirements_file(python: Interpreter) -> Path:
     """Return the pinned requirements file for this Python version."""
-    return REQUIREMENTS / ("python311.txt" if python.minor == 11 else "python312.txt")
+    return REQUIREMENTS / ("python311.txt" if python.minor < 13 else "python313.txt")
 
 
 @contextmanager

@@ -18,7 +18,7 @@ from tools.environment import REQUIREMENTS
 from tools.support import interpreters
 from tools.support.progress import ToolError, log_progress, run_quietly
 
-UV_REQUIREMENT = "uv==0.13.15"
+UV_REQUIREMENT = "uv==0.14.1"
 HEADER = """\
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
@@ -28,11 +28,11 @@ HEADER = """\
 
 
 def main(requested: list[str]) -> None:
-    """Pin the requested files, or all files. Python 3.11 has its own file; later versions share python312."""
+    """Pin the requested files, or all files. python311 and python313 are named after their oldest Python."""
     oldest = functools.partial(interpreters.find_oldest_patch_release, interpreters.OLDEST_MINOR)
     pythons: dict[str, Callable[[], interpreters.Interpreter | None]] = {
         "python311": oldest,
-        "python312": interpreters.find_newest,
+        "python313": interpreters.find_newest,
         "package": oldest,
         "job-image": functools.partial(interpreters.find_by_minor, 12),
         matrix.TOO_OLD_REQUIREMENTS: oldest,

@@ -72,7 +72,7 @@ def test_execution_environment_requires_every_package_that_ansible_core_does_not
 def test_upper_bound_of_each_requirement_is_the_major_version_after_the_tested_one() -> None:
     """The same call may behave differently in an untested major release."""
     tested = dict(
-        re.findall(r"^([\w-]+)==(\d+)", (ROOT / "requirements/python312.txt").read_text(), re.MULTILINE)
+        re.findall(r"^([\w-]+)==(\d+)", (ROOT / "requirements/python313.txt").read_text(), re.MULTILINE)
     )
     bounds = re.findall(
         r"^([\w-]+)>=.+,<(\d+)$", (ROOT / "meta/ee-requirements.txt").read_text(), re.MULTILINE

@@ -60,9 +60,9 @@ ROWS = (
     Row("2.17", 11, True),
     Row("2.18", 12, True, is_complete=True),
     Row("2.19", 11, True),
-    Row("2.20", 12, True),
-    Row("2.21", 13, True),
-    Row("2.22", 13, True, is_complete=True),
+    Row("2.20", 13, True),
+    Row("2.21", 14, True),
+    Row("2.22", 15, True, is_complete=True),
 )
 RUNNER_TEST = "tests/integration/awx/test_runner_progress.py"
 CLUSTER_TESTS = (

@@ -56,7 +56,7 @@ def build_sbom(digest: str) -> JsonObject:
 
 def _list_python_dependencies() -> list[tuple[str, str, str]]:
     """Return the name, accepted version range and tested version of each Python dependency."""
-    pinned = (REQUIREMENTS / "python312.txt").read_text()
+    pinned = (REQUIREMENTS / "python313.txt").read_text()
     pins = dict(re.findall(r"^([\w-]+)==([\w.]+)", pinned, re.MULTILINE))
     lines = re.findall(r"^([\w-]+)(>=\S+)$", (ROOT / "meta/ee-requirements.txt").read_text(), re.MULTILINE)
     return [(name, version_range, pins[name.lower()]) for name, version_range in lines]

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-OLDEST_MINOR, NEWEST_MINOR = 11, 14
+OLDEST_MINOR, NEWEST_MINOR = 11, 15
 SYSTEM_BIN = Path("/usr/bin")  # contains Debian's Python, which pyenv's shims hide
 
 # The script fails for an unusable Python: Debian's has no ensurepip without python3-venv, and the pyenv shim

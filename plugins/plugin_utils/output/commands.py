@@ -248,7 +248,8 @@ def _find_playbooks_in_sentence(
     if not mentions and not settings:
         return []
 
-    runs: list[tuple[str, dict[str, str]]] = [(match[1], {}) for match in mentions] or [(current, {})]
+    playbooks = [match[1] for match in mentions] or [current]
+    runs: list[tuple[str, dict[str, str]]] = [(playbook, {}) for playbook in playbooks]
     for setting in settings:
         earlier = sum(match.start() < setting.start() for match in mentions)
         runs[max(earlier - 1, 0)][1].setdefault(setting[1], setting[2])

@@ -82,7 +82,7 @@ def test_documented_client_and_python_are_the_oldest_tested_versions() -> None:
 
 
 def test_newest_test_matrix_rows_pin_the_same_ansible_and_kubernetes_client_as_the_main_environment() -> None:
-    main_pins = REQUIREMENTS / "python312.txt"
+    main_pins = REQUIREMENTS / "python313.txt"
     assert (
         list(matrix.read_ansible_releases())[-1]
         == f"ansible=={matrix.read_pinned_version(main_pins, 'ansible')}"

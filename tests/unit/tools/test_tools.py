@@ -59,7 +59,7 @@ def test_pre_commit_hooks_use_the_linters_of_make_lint() -> None:
 
 @pytest.mark.parametrize(
     "name",
-    ["python311", "python312", "package", "job-image", *(row.requirements_name for row in matrix.ROWS)],
+    ["python311", "python313", "package", "job-image", *(row.requirements_name for row in matrix.ROWS)],
 )
 def test_every_requirement_is_pinned(name: str) -> None:
     """Each requested package is pinned to one version, with the hashes of its files."""
@@ -101,8 +101,8 @@ def test_newest_working_supported_python_is_selected(
     install_fake_pythons: Callable[..., None], tmp_path: Path
 ) -> None:
     """A shim that fails is skipped, and so is a Python that is too new for the pinned requirements."""
-    install_fake_pythons((15, "echo 3.15.0"), (14, "exit 1"), (13, "echo 3.13.2"), (12, "echo 3.12.9"))
-    assert interpreters.find_newest() == (str(tmp_path / "python3.13"), "3.13.2")
+    install_fake_pythons((16, "echo 3.16.0"), (15, "exit 1"), (14, "echo 3.14.2"), (13, "echo 3.13.9"))
+    assert interpreters.find_newest() == (str(tmp_path / "python3.14"), "3.14.2")
 
 
 def test_oldest_patch_release_of_the_oldest_supported_python_is_selected(

@@ -120,7 +120,8 @@ def _create_pool(settings: auth.ConnectionSettings, context: ssl.SSLContext) -> 
     url = url._replace(netloc=url.netloc.rpartition("@")[2])  # urllib3 puts this URL into its errors
     if not url.scheme.startswith("socks"):
         header_options: dict[str, t.Any] = {"proxy_basic_auth": url_credentials or None}
-        headers = urllib3.util.make_headers(**header_options | dict(settings.proxy_headers))
+        header_options |= settings.proxy_headers
+        headers = urllib3.util.make_headers(**header_options)
         if url.scheme == "https" and settings.host.startswith("https"):
             arguments["proxy_ssl_context"] = context  # as in kubectl, the cluster's CA verifies the proxy
         return urllib3.ProxyManager(url.geturl(), proxy_headers=headers, **arguments)

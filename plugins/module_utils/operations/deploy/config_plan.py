@@ -92,7 +92,7 @@ def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: Depl
     acceptable = [render_files(new_cluster_settings | preserved)]
 
     mounted = facts.active_configs.configs[:1]
-    existing = [*(candidate.files for candidate in mounted), (facts.config_map or {}).get("data", {})]
+    existing = [*(dict(candidate.files) for candidate in mounted), (facts.config_map or {}).get("data", {})]
     # If both ConfigMaps were deleted, recover the content from the hash in the name of the mounted copy.
     if mounted and not any(existing):
         guesses = (
