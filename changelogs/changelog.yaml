@@ -988,7 +988,7 @@ releases:
         enforcement of NetworkPolicies, and exclude the members and the broker from
         any policy that admits all pods. To\n     accept an open network instead,
         set ``pc_network_policy: false``.\n   - On RobustMQ 0.4, the agent needs the
-        image ``docker.io/library/python:3.12.15-slim-trixie``. If the nodes cannot
+        image ``docker.io/library/python:3.15.1-slim-trixie``. If the nodes cannot
         pull it, copy it to your\n     registry and set ``pc_agent_image``. The nodes
         must not mount emptyDir volumes with ``noexec``.\n   - A ResourceQuota must
         allow one more small pod, two more NetworkPolicies and, for the broker, two

@@ -100,9 +100,14 @@ def install_compiler(name: str) -> Path:
     return _ensure_downloaded(name, [pin for pin in _read_pins() if pin.name.partition("-")[0] == name], [])
 
 
-def install_packages(name: str, package_names: Sequence[str]) -> Path:
-    """Install all files of the packages into one cache folder with this name, and return that folder."""
-    return _ensure_downloaded(name, [pin for pin in _read_pins() if pin.name in package_names], [])
+def install_python(version: str, libraries: Sequence[str] = ()) -> Path:
+    """Install a minor version of Python and the libraries' packages in one folder, and return that folder."""
+    packages = [
+        pin
+        for pin in _read_pins()
+        if (pin.name, pin.minor_version) == ("python", version) or pin.name in libraries
+    ]
+    return _ensure_downloaded(f"python-{version}", packages, [])
 
 
 def _ensure_downloaded(name: str, packages: Sequence[Package], programs: Sequence[str]) -> Path:

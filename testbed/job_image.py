@@ -25,19 +25,10 @@ PUBLISHED_IMAGE = "quay.io/operator-framework/ansible-operator:v1.42.3"
 OWN_IMAGE = "docker.io/robustmq-testbed/execution-environment:1"
 
 _PINS = paths.TESTBED_DIR.parent / "requirements/job-image.txt"
-_CONDA_PACKAGES = (
-    "python",
-    "bzip2",
-    "libexpat",
-    "libffi",
-    "libgcc",
-    "liblzma",
-    "libuuid",
-    "libzlib",
-    "openssl",
-)
-_PYTHON = "usr/bin/python3.12"
-_LIBRARY = "usr/lib/python3.12"
+_CONDA_LIBRARIES = ("bzip2", "libexpat", "libffi", "libgcc", "liblzma", "libuuid", "libzlib", "openssl")
+_PYTHON_VERSION = "3.12"
+_PYTHON = f"usr/bin/python{_PYTHON_VERSION}"
+_LIBRARY = f"usr/lib/python{_PYTHON_VERSION}"
 _SITE_PACKAGES = f"{_LIBRARY}/site-packages"
 _UNUSED_FILES = shutil.ignore_patterns(
     "test", "idlelib", "tkinter", "ensurepip", "config-3*", "*.a", "lib*san.so*", "pkgconfig"
@@ -86,7 +77,7 @@ def _load(name: str, files: dict[str, bytes]) -> None:
 
 def _ensure_base_layer() -> bytes:
     """Return the cached base layer. If it is missing, build it and delete the older ones."""
-    python = conda.install_packages("job-python", _CONDA_PACKAGES)
+    python = conda.install_python(_PYTHON_VERSION, _CONDA_LIBRARIES)
     key = sha256(python.name.encode() + _PINS.read_bytes() + Path(__file__).read_bytes()).hexdigest()[:16]
     cached = paths.CACHE_DIR / f"job-image-{key}.tar"
     if not cached.exists():

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from testbed import artifacts, conda
 from testbed.progress import CommandError, log_progress
-from testbed.settings import COMPILES_EVERYTHING, KUBERNETES_VERSION
+from testbed.settings import AGENT_PYTHON, COMPILES_EVERYTHING, KUBERNETES_VERSION
 
 # The nftables mode of kube-proxy 1.29 is alpha, and one of its rules cannot be loaded on Debian 12.
 # kube-proxy 1.32 does not work with the API server of 1.29.
@@ -35,7 +35,7 @@ def ensure_all_binaries(node_count: int = 1, version: str | None = None) -> dict
 
 def _download(version: str) -> dict[str, Path]:
     kube = conda.install_kubernetes(version)
-    binaries = {"kube": kube, "kubectl": kube, "python": conda.install_compiler("python") / "bin"}
+    binaries = {"kube": kube, "kubectl": kube, "python": conda.install_python(AGENT_PYTHON) / "bin"}
     if version in _KUBE_PROXY_VERSION_OVERRIDES:
         binaries["kube-proxy"] = conda.install_kube_proxy(_KUBE_PROXY_VERSION_OVERRIDES[version])
     return binaries | {name: conda.install_program(name) for name in ("coredns", "restic")}

@@ -16,7 +16,7 @@ from ..k8s.option_validation import validate_pinned_image
 from ..server.command import has_agent, list_duties, split_command
 from . import agent_code
 
-DEFAULT_PYTHON_IMAGE = "docker.io/library/python:3.12.15-slim-trixie"
+DEFAULT_PYTHON_IMAGE = "docker.io/library/python:3.15.1-slim-trixie"
 NAME = "agent"  # of the init container, the volume and the port
 FOLDER = "/placement-center-agent"
 # Only arguments configure the loader and Python, because the server would inherit environment variables.

@@ -32,8 +32,8 @@ def test_the_downloaded_restic_has_the_version_of_its_image():
 
 
 def test_the_downloaded_python_has_the_version_of_its_image():
-    (version,) = (pin.version for pin in conda._read_pins() if pin.name == "python")
-    assert f":{version}-" in settings.PYTHON_IMAGE
+    versions = {pin.minor_version: pin.version for pin in conda._read_pins() if pin.name == "python"}
+    assert f":{versions[settings.AGENT_PYTHON]}-" in settings.PYTHON_IMAGE
 
 
 class Mirror(http.server.BaseHTTPRequestHandler):
@@ -92,8 +92,8 @@ def go_mirror(mirror, tmp_path, monkeypatch):
     package = io.BytesIO()
     with tarfile.open(fileobj=package, mode="w:bz2") as archive:
         for name, content in {
-            "bin/go": b'#!/bin/sh\ncat "$GOROOT/VERSION"',
-            "go/VERSION": b"go1.26.3",
+            "bin/go": b'#!/bin/sh\ncat "$GOROOT/NAME" && printf "$GOTOOLCHAIN"',
+            "go/NAME": b"pinned ",
         }.items():
             header = tarfile.TarInfo(name)
             header.size, header.mode = len(content), 0o755
@@ -112,14 +112,14 @@ def test_builds_use_the_pinned_compiler_only_while_the_machines_own_is_too_old(g
     def run_go():
         return subprocess.check_output(["go", "version"], env=compilers.build_environment("go"), text=True)
 
-    assert run_go() == compilers.ensure_compiler("go").version_line == "go1.26.3"
+    assert run_go() == compilers.ensure_compiler("go").version_line == "pinned go1.27.5"
     (tmp_path / "go").write_text("#!/bin/sh\necho go1.27.0")
     assert run_go() == compilers.ensure_compiler("go").version_line == "go1.27.0\n"
 
 
 def test_a_compiler_that_cannot_be_downloaded_gets_a_command_that_installs_it(go_mirror):
     go_mirror.status = 404
-    with pytest.raises(CommandError, match=r"(?s)go 1\.26.*PC_TESTBED_CONDA_MIRROR.*\n  curl "):
+    with pytest.raises(CommandError, match=r"(?s)go 1\.27.*PC_TESTBED_CONDA_MIRROR.*\n  curl "):
         compilers.ensure_compiler("go")
 
 
