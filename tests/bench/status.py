@@ -1,21 +1,24 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Benchmark the processor time of ``status`` and of an unchanged ``deploy`` against Ansible's start-up."""
+"""Benchmark the processor time of ``status`` and of an unchanged ``deploy``."""
 
 from __future__ import annotations
 
 import json
+import os
 import pathlib
 import statistics
 import tempfile
 import typing as t
 
-from tests.bench.deploy import DEPLOY_PLAYBOOK, PROBES, REFERENCE_V0_4_IMAGE, RESOURCES, run_command
+from tests.bench.deploy import DEPLOY_PLAYBOOK, PROBES, REFERENCE_V0_4_IMAGE, RESOURCES, delete_namespace
 from tests.bench.process_cost import measure_command
 from tests.bench.report import report_ratio
 from tests.integration.support.cluster import COLLECTION
+from tests.integration.support.playbooks import releases
 
 MAX_STATUS_RATIO, MAX_UNCHANGED_DEPLOY_RATIO = 4.0, 6.5
+MAX_RELEASE_RATIO = 1.2
 BASELINE_PLAY = {
     "hosts": "localhost",
     "connection": "local",
@@ -32,21 +35,41 @@ MEMBER_VARIABLES = {
 
 
 def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
-    """Run the three playbooks in turn with plain Ansible, and yield whether each target is met."""
-    in_namespace = ("-e", f"pc_namespace={namespace}")
-    status = ("ansible-playbook", f"{COLLECTION}.status", *in_namespace)
-    deploy = ("ansible-playbook", DEPLOY_PLAYBOOK, *in_namespace, "-e", json.dumps(MEMBER_VARIABLES))
+    """Compare both playbooks with Ansible's start-up and with release 0.6.0, which has its own cluster."""
+    earlier_namespace = f"{namespace}-earlier"
     with tempfile.TemporaryDirectory() as folder:
         playbook = pathlib.Path(folder, "baseline.yml")
         playbook.write_text(json.dumps([BASELINE_PLAY]))
-        commands = (deploy, status, ("ansible-playbook", str(playbook)))
-        for command in commands:  # creates the cluster, and lets Python write its byte code
-            run_command(*command)
-        samples = [[measure_command(*command).cpu_seconds for command in commands] for _ in range(rounds)]
+        earlier_env = os.environ | releases.install_release(releases.SEVENTH, pathlib.Path(folder))
+        runs = [
+            (("ansible-playbook", str(playbook)), None),
+            *((command, None) for command in _build_commands(namespace)),
+            *((command, earlier_env) for command in _build_commands(earlier_namespace)),
+        ]
+        try:  # the first round creates the clusters, and lets Python write its byte code
+            samples = [
+                [measure_command(*command, env=env).cpu_seconds for command, env in runs]
+                for _ in range(1 + rounds)
+            ][1:]
+        finally:
+            delete_namespace(earlier_namespace)
 
-    deploy_seconds, status_seconds, baseline_seconds = map(statistics.median, zip(*samples, strict=True))
-    for name, seconds, limit in (
-        ("status", status_seconds, MAX_STATUS_RATIO),
-        ("an unchanged deploy", deploy_seconds, MAX_UNCHANGED_DEPLOY_RATIO),
+    baseline, deploy, status, earlier_deploy, earlier_status = map(
+        statistics.median, zip(*samples, strict=True)
+    )
+    for name, seconds, earlier_seconds, limit in (
+        ("status", status, earlier_status, MAX_STATUS_RATIO),
+        ("an unchanged deploy", deploy, earlier_deploy, MAX_UNCHANGED_DEPLOY_RATIO),
     ):
-        yield report_ratio(f"processor time of {name}", seconds, baseline_seconds, "one debug task", limit)
+        subject = f"processor time of {name}"
+        yield report_ratio(subject, seconds, baseline, "one debug task", limit)
+        yield report_ratio(subject, seconds, earlier_seconds, "release 0.6.0", MAX_RELEASE_RATIO)
+
+
+def _build_commands(namespace: str) -> tuple[tuple[str, ...], tuple[str, ...]]:
+    """Return the commands of ``deploy`` and of ``status``."""
+    in_namespace = ("-e", f"pc_namespace={namespace}")
+    return (
+        ("ansible-playbook", DEPLOY_PLAYBOOK, *in_namespace, "-e", json.dumps(MEMBER_VARIABLES)),
+        ("ansible-playbook", f"{COLLECTION}.status", *in_namespace),
+    )

@@ -67,13 +67,20 @@ def test_record_comparison_benchmark_is_judged_by_how_its_time_grows_and_not_by_
     assert record_comparison.measure("ns", len(records)) is passes
 
 
-def test_status_and_deploy_each_have_a_target_for_processor_time(monkeypatch: pytest.MonkeyPatch) -> None:
-    def measure_command(_program: str, playbook: str, *_options: str) -> Cost:
-        return Cost(seconds=100, cpu_seconds=1 if playbook.endswith(".yml") else 5, mib=0)
+@pytest.mark.parametrize("earlier_seconds, is_as_fast", [(4.5, True), (3, False)])
+def test_status_and_deploy_each_have_two_targets_for_processor_time(
+    monkeypatch: pytest.MonkeyPatch, earlier_seconds: float, is_as_fast: bool
+) -> None:
+    def measure_command(_program: str, playbook: str, *_options: str, env: dict | None) -> Cost:
+        seconds = 1 if playbook.endswith(".yml") else earlier_seconds if env else 5
+        return Cost(seconds=100, cpu_seconds=seconds, mib=0)
 
-    monkeypatch.setattr(status, "run_command", lambda *_command: "")
+    deleted: list[str] = []
+    monkeypatch.setattr(status.releases, "install_release", lambda *_arguments: {})
+    monkeypatch.setattr(status, "delete_namespace", deleted.append)
     monkeypatch.setattr(status, "measure_command", measure_command)
-    assert list(status.measure("ns", 3)) == [False, True]
+    assert list(status.measure("ns", 3)) == [False, is_as_fast, True, is_as_fast]
+    assert deleted == ["ns-earlier"]
 
 
 @pytest.fixture(name="deleted_namespaces")
