@@ -19,12 +19,12 @@ _BARE_KEY_PATTERN = re.compile(r"[A-Za-z0-9_-]+")
 def parse(text: str) -> dict[str, t.Any]:
     """Parse a TOML document.
 
-    :raises tomllib.TOMLDecodeError: the text is not valid TOML, or is nested too deeply.
+    :raises ValueError: the text is not valid TOML, or is nested too deeply.
     """
     try:
         return tomllib.loads(text)
     except RecursionError:
-        raise tomllib.TOMLDecodeError("The document is nested too deeply") from None
+        raise ValueError("The document is nested too deeply") from None
 
 
 def render(table: t.Mapping[str, t.Any]) -> str:
