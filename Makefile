@@ -35,8 +35,9 @@ lint:  ## Run ruff, mypy, yamllint, ansible-lint, reuse and antsibull-changelog
 unit:  ## Run the unit tests of the collection, the testbed and the tools; needs no root, Go or Rust
 	@$(INSIDE) pytest -n auto --dist loadfile -q tests/unit tests/field tests/compatibility
 
+# The ansible-test of ansible-core 2.22 installs an unreleased dill from GitHub, and the gate needs only package registries.
 sanity:  ## Run ansible-test sanity on the files that the collection ships
-	@$(INSIDE) python -m tools.checks.sanity
+	@$(OLDEST) python -m tools.checks.sanity
 
 package:  ## Build the archive, check it with galaxy-importer, and test an installation in an empty folder
 	@$(INSIDE) python -m tools.release.package

@@ -4,7 +4,8 @@
 """Run `ansible-test sanity` on a copy of the shipped files. With THOROUGH set, include the tests.
 
 ansible-test must run in a folder ansible_collections/NAMESPACE/NAME and does not accept symbolic links, so
-the files are copied. Arguments are passed through: `python -m tools.checks.sanity --test pylint`.
+the files are copied. Arguments are passed through:
+`python3 -m tools.environment oldest python -m tools.checks.sanity --test pylint`.
 """
 
 import hashlib
