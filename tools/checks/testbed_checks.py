@@ -20,7 +20,6 @@ from tools.support.progress import ToolError, log_progress
 
 CSI_FOLDER = ROOT / "testbed" / "csi"
 MEMBER_FOLDER = ROOT / "testbed" / "member"
-CLIPPY_FLAGS = ("-D", "warnings", "-A", "clippy::result_large_err")  # openraft dictates the error types
 GO_FOLDERS = ("csi", "builds")
 
 Check = tuple[str, list[str], Path]
@@ -31,7 +30,7 @@ CHECKS: dict[str, list[Check]] = {
         ("cargo fmt", ["cargo", "fmt", "--check"], MEMBER_FOLDER),
         (
             "cargo clippy",
-            ["cargo", "clippy", "--locked", "--release", "--all-targets", "--", *CLIPPY_FLAGS],
+            ["cargo", "clippy", "--locked", "--release", "--all-targets", "--", "-D", "warnings"],
             MEMBER_FOLDER,
         ),
     ],

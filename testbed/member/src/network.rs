@@ -55,6 +55,7 @@ pub struct Link {
 type RpcFailure<E> = RPCError<u64, Node, RaftError<u64, E>>;
 
 impl Link {
+    #[allow(clippy::result_large_err, reason = "openraft dictates the error type")]
     async fn send<Q, A, E>(&mut self, path: &'static str, message: Q) -> Result<A, RpcFailure<E>>
     where
         Q: Serialize,
