@@ -117,7 +117,7 @@ def test_installed_agent_runs_from_its_folder_alone_and_passes_on_the_environmen
     program = f"import {modules}; socket.getaddrinfo('localhost', 1); print(open('/proc/self/maps').read())"
     libraries = re.findall(r"/\S+\.so\b", run([*agent.PYTHON_COMMAND, "-c", program], {}))
     assert libraries and all(path.startswith(str(tmp_path)) for path in libraries)
-    assert not [*tmp_path.rglob("libssl*"), *tmp_path.rglob("_ssl*")]
+    assert [path.name for path in tmp_path.rglob("*ssl*")] == ["sslproto.py"]  # asyncio's, without OpenSSL
 
     # No import of a duty loads these: a module, a submodule of a loaded package, and an extension.
     program = "import colorsys, encodings.cp1252, cmath, pathlib; print(*pathlib.Path('/').glob('pro?'))"
