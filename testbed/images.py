@@ -109,18 +109,13 @@ def build_release_specs(binary: Path) -> list[oci.ImageSpec]:
     return [_build_release_spec(release, binary) for release in RELEASES]
 
 
-def list_shared_libraries(*programs: str) -> list[str]:
-    """Return the paths of the shared libraries that host binaries link to."""
-    return sorted(set(re.findall(r"(/\S+) \(0x", run_command(["ldd", *programs]))))
-
-
 def read_shared_libraries(*programs: str) -> dict[str, bytes]:
     """Return the shared libraries of host binaries, keyed by path in the image.
 
     An image has no ld.so.cache, so the loader searches only its default folders.
     """
     files = {}
-    for path in map(Path, list_shared_libraries(*programs)):
+    for path in map(Path, sorted(set(re.findall(r"(/\S+) \(0x", run_command(["ldd", *programs]))))):
         folder = "lib64" if path.is_relative_to("/lib64") else "lib/x86_64-linux-gnu"
         files[f"{folder}/{path.name}"] = path.read_bytes()
     return files

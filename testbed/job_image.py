@@ -135,14 +135,11 @@ def _copy_system_files(root: Path) -> None:
     (root / "usr/bin/sh").symlink_to("bash")
     (root / "bin").symlink_to("usr/bin")
     libraries = [f"/lib/x86_64-linux-gnu/{name}" for name in _SYSTEM_LIBRARIES]
-    for path in (*libraries, *images.list_shared_libraries(*programs)):
-        # The image has no ld.so.cache, so the loader searches only its default folders.
-        folder = "lib64" if path.startswith("/lib64/") else "usr/lib"
-        _copy(Path(path), root / folder / Path(path).name)
     shutil.copytree("/usr/lib/locale/C.utf8", root / "usr/lib/locale/C.utf8")
-    for name, text in _CONFIG_FILES.items():
+    files = images.read_host_binaries(*libraries) | images.read_shared_libraries(*programs)
+    for name, content in (files | {name: text.encode() for name, text in _CONFIG_FILES.items()}).items():
         (root / name).parent.mkdir(parents=True, exist_ok=True)
-        (root / name).write_text(text)
+        (root / name).write_bytes(content)
 
 
 def _copy(source: Path, target: Path) -> None:
