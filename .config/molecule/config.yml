@@ -17,7 +17,8 @@ platforms:
 provisioner:
   name: ansible
   env:
-    XDG_STATE_HOME: ${MOLECULE_EPHEMERAL_DIRECTORY}/state
+    # Parallel scenarios share the ephemeral directory, and the inventory in it. So no scenario may change the inventory.
+    XDG_STATE_HOME: ${MOLECULE_EPHEMERAL_DIRECTORY}/state-${MOLECULE_SCENARIO_NAME}
   inventory:
     hosts:
       all:
@@ -27,6 +28,7 @@ provisioner:
             ansible_python_interpreter: "{{ ansible_playbook_python }}"
             scenario_namespace: molecule-{{ lookup('env', 'MOLECULE_SCENARIO_NAME') | replace('_', '-') }}
             scenario_folder: "{{ lookup('env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}"
+            scenario_state: "{{ lookup('env', 'XDG_STATE_HOME') }}"
             # Variables for playbooks and roles.
             pc_namespace: "{{ scenario_namespace }}"
             pc_storage_size: 1Gi

@@ -8,4 +8,4 @@
     - role: robustmq.placement_center.evidence
       vars:
         evidence_namespace: "{{ scenario_namespace }}"
-        evidence_dest: "{{ scenario_folder }}/state/evidence"
+        evidence_dest: "{{ scenario_state }}/evidence"

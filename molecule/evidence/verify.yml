@@ -9,7 +9,7 @@
   gather_facts: false
   tasks:
     - name: Find the archive
-      ansible.builtin.find: {paths: "{{ scenario_folder }}/state/evidence", patterns: "*.tar.gz"}
+      ansible.builtin.find: {paths: "{{ scenario_state }}/evidence", patterns: "*.tar.gz"}
       register: found
 
     - name: Assert that one archive exists and only its owner can read it

@@ -8,4 +8,4 @@
     - role: robustmq.placement_center.report
       vars:
         report_namespace: "{{ scenario_namespace }}"
-        report_dest: "{{ scenario_folder }}/state"
+        report_dest: "{{ scenario_state }}"

@@ -9,7 +9,7 @@
   gather_facts: false
   tasks:
     - name: Find the page
-      ansible.builtin.stat: {path: "{{ scenario_folder }}/state/{{ scenario_namespace }}-placement-center.html"}
+      ansible.builtin.stat: {path: "{{ scenario_state }}/{{ scenario_namespace }}-placement-center.html"}
       register: page
 
     - name: Assert that the page exists and is small enough to email

@@ -34,4 +34,4 @@
       kubernetes.core.k8s: {kind: Namespace, name: "{{ scenario_namespace }}", state: absent, wait: true, wait_timeout: 120}
 
     - name: Remove receipts and archives
-      ansible.builtin.file: {path: "{{ scenario_folder }}/state", state: absent}
+      ansible.builtin.file: {path: "{{ scenario_state }}", state: absent}

@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Verify the cluster with an independent observer
   ansible.builtin.import_playbook: ../shared/verify_health.yml
+  vars:
+    scenario_image: robustmq/placement-center:0.4.0
 
 - name: Verify
   hosts: localhost
@@ -13,7 +15,7 @@
       register: history
 
     - name: Find the receipts
-      ansible.builtin.find: {paths: "{{ scenario_folder }}/state/robustmq-placement-center/receipts/{{ scenario_namespace }}/placement-center"}
+      ansible.builtin.find: {paths: "{{ scenario_state }}/robustmq-placement-center/receipts/{{ scenario_namespace }}/placement-center"}
       register: receipts
 
     - name: Assert that both revisions are listed and the one effective update has a receipt
