@@ -7,7 +7,3 @@ scenario:
   converge_sequence: [converge]  # without the shared preparation, which deploys a cluster
 provisioner:
   playbooks: {cleanup: cleanup.yml}
-  inventory:
-    host_vars:
-      localhost:  # a StorageClass of its own, because scenarios share the test cluster
-        pc_storage_class: "{{ scenario_namespace }}"
