@@ -111,7 +111,8 @@ class SensorLog:
     def summarize(self, start: float, end: float, now: float) -> SensorFigures:
         """Return the figures for the time from ``start`` to ``end``.
 
-        A gap or a delivery that is open at ``end`` counts until it closes, or else until ``now``.
+        A gap or a delivery that is open at ``end`` counts until it closes, or else until ``now``. A message
+        that a later one of its topic has overtaken is only missing, and has no delay.
         """
         readings = list(self.readings.values())
         times: dict[str, list[float]] = {topic: [start, now] for topic in self.topics}
@@ -121,7 +122,12 @@ class SensorLog:
         sent = [r for r in readings if start <= r.sent_at <= end]
         acknowledged = [r for r in sent if r.acknowledged_at]
         refused = sum(r.is_refused for r in sent)
-        delays = [min(r.delivered_at, default=now) - r.sent_at for r in acknowledged]
+        newest = {r.topic: r.sent_at for r in sorted(readings, key=lambda r: r.sent_at) if r.delivered_at}
+        delays = [
+            min(r.delivered_at, default=now) - r.sent_at
+            for r in acknowledged
+            if r.delivered_at or r.sent_at >= newest.get(r.topic, r.sent_at)
+        ]
         return SensorFigures(
             longest_gap_seconds=max(_find_longest_gap(sensor_times, end) for sensor_times in times.values()),
             longest_delay_seconds=max(delays, default=0.0),

@@ -68,6 +68,16 @@ def test_sensor_workload_counts_failed_new_connections_separately_from_message_f
     assert log.has_open_attempts(9) and not log.has_open_attempts(4)
 
 
+def test_sensor_workload_counts_an_overtaken_message_as_missing_and_not_as_delayed() -> None:
+    readings = {b"lost": Reading("a", 1, acknowledged_at=2), b"next": Reading("a", 2, acknowledged_at=3)}
+    log = SensorLog(["a"], readings)
+    log.record_delivery("a", b"next", 4)
+
+    figures = log.summarize(start=1, end=3, now=60)
+
+    assert (figures.missing, figures.longest_delay_seconds) == (1, 2)
+
+
 def test_sensor_workload_measures_a_delivery_gap_that_never_ends_up_to_the_current_time() -> None:
     log = SensorLog(["a"], {b"1": Reading("a", 1, acknowledged_at=2)})
 
