@@ -32,6 +32,8 @@ MEMBER_VARIABLES = {
     "pc_resources": RESOURCES,
     "pc_storage_size": "1Gi",
 }
+# Release 0.6.0 would refuse to manage the encrypted StorageClass that this release has created.
+EARLIER_VARIABLES = MEMBER_VARIABLES | {"pc_storage_class_managed": False}
 
 
 def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
@@ -43,8 +45,8 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
         earlier_env = os.environ | releases.install_release(releases.SEVENTH, pathlib.Path(folder))
         runs = [
             (("ansible-playbook", str(playbook)), None),
-            *((command, None) for command in _build_commands(namespace)),
-            *((command, earlier_env) for command in _build_commands(earlier_namespace)),
+            *((command, None) for command in _build_commands(namespace, MEMBER_VARIABLES)),
+            *((command, earlier_env) for command in _build_commands(earlier_namespace, EARLIER_VARIABLES)),
         ]
         try:  # the first round creates the clusters, and lets Python write its byte code
             samples = [
@@ -66,10 +68,10 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
         yield report_ratio(subject, seconds, earlier_seconds, "release 0.6.0", MAX_RELEASE_RATIO)
 
 
-def _build_commands(namespace: str) -> tuple[tuple[str, ...], tuple[str, ...]]:
+def _build_commands(namespace: str, variables: object) -> tuple[tuple[str, ...], tuple[str, ...]]:
     """Return the commands of ``deploy`` and of ``status``."""
     in_namespace = ("-e", f"pc_namespace={namespace}")
     return (
-        ("ansible-playbook", DEPLOY_PLAYBOOK, *in_namespace, "-e", json.dumps(MEMBER_VARIABLES)),
+        ("ansible-playbook", DEPLOY_PLAYBOOK, *in_namespace, "-e", json.dumps(variables)),
         ("ansible-playbook", f"{COLLECTION}.status", *in_namespace),
     )
