@@ -7,3 +7,5 @@ scenario:
   converge_sequence: [converge]  # without the shared preparation, which deploys a cluster
 provisioner:
   playbooks: {cleanup: cleanup.yml}
+  options:  # a StorageClass of its own, because scenarios share the test cluster
+    extra-vars: pc_storage_class=molecule-own-play
