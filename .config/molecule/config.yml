@@ -27,7 +27,6 @@ provisioner:
             ansible_connection: local
             ansible_python_interpreter: "{{ ansible_playbook_python }}"
             scenario_namespace: molecule-{{ lookup('env', 'MOLECULE_SCENARIO_NAME') | replace('_', '-') }}
-            scenario_folder: "{{ lookup('env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}"
             scenario_state: "{{ lookup('env', 'XDG_STATE_HOME') }}"
             # Variables for playbooks and roles.
             pc_namespace: "{{ scenario_namespace }}"

@@ -8,4 +8,4 @@
     - role: robustmq.placement_center.monitoring
       vars:
         monitoring_namespace: "{{ scenario_namespace }}"
-        monitoring_dest: "{{ scenario_folder }}/monitoring"
+        monitoring_dest: "{{ scenario_state }}/monitoring"

@@ -17,5 +17,5 @@
 
     - name: Check the rule file with promtool
       ansible.builtin.command:
-        argv: ["{{ promtool.stdout_lines[-1] }}", check, rules, "{{ scenario_folder }}/monitoring/rules.yml"]
+        argv: ["{{ promtool.stdout_lines[-1] }}", check, rules, "{{ scenario_state }}/monitoring/rules.yml"]
       changed_when: false

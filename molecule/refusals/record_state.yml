@@ -17,9 +17,12 @@
       kubernetes.core.k8s_info: {kind: PersistentVolumeClaim, namespace: "{{ scenario_namespace }}"}
       register: pvcs
 
+    - name: Create the scenario's folder
+      ansible.builtin.file: {path: "{{ scenario_state }}", state: directory, mode: "0700"}
+
     - name: Save the state
       ansible.builtin.copy:
-        dest: "{{ scenario_folder }}/{{ state_name }}.json"
+        dest: "{{ scenario_state }}/{{ state_name }}.json"
         content: "{{ {'pods': pod_uids, 'statefulsets': statefulset_specs, 'pvcs': pvc_specs} | to_json }}"
         mode: "0600"
       vars:

@@ -11,4 +11,4 @@
   tasks:
     - name: Assert that the pods, PVCs and StatefulSet are unchanged
       ansible.builtin.assert:
-        that: lookup('file', scenario_folder ~ '/before.json') | from_json == lookup('file', scenario_folder ~ '/after.json') | from_json
+        that: lookup('file', scenario_state ~ '/before.json') | from_json == lookup('file', scenario_state ~ '/after.json') | from_json
