@@ -845,7 +845,7 @@ releases:
         across the broker's restarts.
       - broker - a full volume no longer acknowledges MQTT 3.1.1 messages that it
         drops. The broker stops while a reserve of up to 1.5 GiB is left, ``status``
-        fails with ``volume_full``, and the broker starts by itself when the volume
+        reports ``volume_full``, and the broker starts by itself when the volume
         has free space.
       - broker - only the broker sends last wills. Subscribers get fewer copies,
         and a will no longer freezes a member while the will's topic is created.
@@ -860,6 +860,8 @@ releases:
         last will, by two simultaneous publishers, or while the broker was down. A
         topic without a shard is repaired within seconds.
       - broker - the summary reports a new superuser password and a restart.
+      - deploy - verifies backups with ``pc_backup_signing_key_file`` if a new image
+        needs a recent backup.
       - deploy - no longer takes IBM's file storage as the default StorageClass, and
         no longer rejects a block volume because of its StorageClass's name.
       - deploy - rejects minikube's default StorageClass for a new cluster on several

@@ -60,4 +60,7 @@ _statefulset_upgrade_allow_downgrade: "{{ pc_allow_downgrade | default('') | rob
 _statefulset_upgrade_allow_unknown_version: "{{ pc_allow_unknown_version | default('') | robustmq.placement_center.given(false) }}"
 _statefulset_upgrade_bring_image: "{{ pc_bring_image | default('') | robustmq.placement_center.given(true) }}"
 _statefulset_upgrade_image_timeout: "{{ pc_image_timeout | default('') | robustmq.placement_center.given(omit) }}"
+_statefulset_upgrade_signing_key_file: >-
+  {{ [_statefulset_shared_here, pc_backup_signing_key_file | string | expanduser] | path_join if pc_backup_signing_key_file | default('')
+  else omit }}
 _statefulset_user: "{{ pc_user | default('') | robustmq.placement_center.given(omit) }}"

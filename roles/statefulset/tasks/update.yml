@@ -17,6 +17,7 @@
         allow_unknown_version: "{{ upgrade_allow_unknown_version | default(_statefulset_upgrade_allow_unknown_version) }}"
         bring_image: "{{ upgrade_bring_image | default(_statefulset_upgrade_bring_image) }}"
         image_timeout: "{{ upgrade_image_timeout | default(_statefulset_upgrade_image_timeout) }}"
+        signing_key_file: "{{ upgrade_signing_key_file | default(_statefulset_upgrade_signing_key_file) }}"
       register: statefulset_staged
 
     - name: Update the members

@@ -9,6 +9,7 @@ import json
 import pytest
 
 from tests.integration.broker.support import (
+    create_key_file,
     deploy_with_messages,
     expect_sessions_to_survive,
     run_status,
@@ -53,14 +54,16 @@ def test_image_that_cannot_delay_raft_log_purging_is_refused_unless_pc_log_hold_
 
 
 @pytest.mark.long
-def test_upgrade_to_a_one_way_storage_format_needs_a_backup_and_cannot_be_rolled_back_once_complete(members):
+def test_upgrade_to_a_one_way_storage_format_needs_a_backup_and_cannot_be_rolled_back_once_complete(
+    members, tmp_path
+):
     members.play_successfully("deploy")
-    image = format_faulty_image_name("one-way")
+    image, key_file = format_faulty_image_name("one-way"), create_key_file(tmp_path)
     assert "Only a restore" in assert_upgrade_refused(members, image, "backup_too_old")
-    create_backup(members)
-    members.play_successfully("upgrade", pc_image=image, pc_canary=True)
+    create_backup(members, **key_file)
+    members.play_successfully("upgrade", pc_image=image, pc_canary=True, **key_file)
     assert "storage_format_moved" in members.play_successfully("rollback").output
-    members.play_successfully("upgrade", pc_image=image)
+    members.play_successfully("deploy", pc_image=image, **key_file)
     assert members.play("rollback").failure()["reason"] == "storage_format_moved"
 
 
