@@ -785,7 +785,10 @@ job_templates:
           - *namespace
           - *name
           - *profile
-          - {<<: *required_text, variable: pc_storage_size, question_name: New size of each volume (pc_storage_size), question_description: Such as 40Gi.}
+          - <<: *text
+            variable: pc_storage_size
+            question_name: New size of each member's volume (pc_storage_size)
+            question_description: Such as 40Gi. Leave it empty to expand only the broker's volume.
           - <<: *flag
             variable: pc_measure
             question_name: Verify the new size (pc_measure)
@@ -974,7 +977,7 @@ job_templates:
           - <<: *choice
             variable: pc_fill
             question_name: How the new volume gets its data (pc_fill)
-            question_description: join uses raft. seed copies a snapshot. files stops another member and copies its files. The default is auto.
+            question_description: join uses raft. seed copies a snapshot. files copies a running member's files. The default is auto.
             choices: [auto, join, seed, files]
           - <<: *number
             variable: pc_seed_from

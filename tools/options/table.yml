@@ -1511,7 +1511,9 @@ roles:
   expand:
     short_description: Expand the members' and the broker's PVCs online, one at a time
     description:
-      - A pod restarts only if its file system cannot grow while mounted. A restart of the broker disconnects all MQTT clients.
+      - >-
+        A pod restarts if its file system cannot grow while mounted. The broker also restarts if it is not Ready or has failed a write,
+        which disconnects all MQTT clients.
       - A volume claim template is immutable, so the role finally deletes the StatefulSet without its pods and creates it again.
       - If the role is interrupted, run it again to continue. The result is in the variable C(expand_grown).
   fence:
@@ -1599,8 +1601,8 @@ roles:
         Uses the same health checks as an update, and does not change the pod template. The member that leads the most raft groups
         restarts last.
       - >-
-        If the role is interrupted, run it again to continue. No member restarts twice. After a completed run, a new run restarts the
-        members again. The result is in the variable C(restart_result).
+        If the role is interrupted, run it again to continue. Members that it has restarted within the last hour are skipped. After a
+        completed run, a new run restarts the members again. The result is in the variable C(restart_result).
   restore:
     short_description: Restore a cluster from a backup and keep the old volumes
     description:

@@ -19,7 +19,7 @@ PIP_PACKAGE_BY_MODULE = {
     "openshift_client": "openshift-client",
     "socks": "PySocks",
 }
-ALL_PIP_PACKAGES = "kubernetes jmespath openshift-client drawsvg jinja2"
+ALL_PIP_PACKAGES = "kubernetes jmespath openshift-client drawsvg jinja2 paho-mqtt"
 
 
 def build_missing_library_error(failure: str, exc: ImportError) -> MissingLibrary:

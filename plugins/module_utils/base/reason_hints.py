@@ -928,8 +928,8 @@ HINT_BY_CODE = {
         " The requirements and the cost are in docs/docsite/rst/architecture.rst."
     ),
     "topic_unusable": (
-        "Wait two minutes: the broker's pod repairs a topic that has had no shard for a minute. If the "
-        "topic stays unusable, run the ``broker`` playbook."
+        "Wait two minutes, in which the broker's pod repairs such a topic. If that fails, delete the "
+        "topic as docs/docsite/rst/broker.rst describes."
     ),
     "sync_stalled": (
         "Check the free space and the speed of the broker's volume, and read the broker's log. Until the "

@@ -6,7 +6,9 @@ argument_specs:
   main:
     short_description: Expand the members' and the broker's PVCs online, one at a time
     description:
-      - A pod restarts only if its file system cannot grow while mounted. A restart of the broker disconnects all MQTT clients.
+      - >-
+        A pod restarts if its file system cannot grow while mounted. The broker also restarts if it is not Ready or has failed
+        a write, which disconnects all MQTT clients.
       - A volume claim template is immutable, so the role finally deletes the StatefulSet without its pods and creates it again.
       - If the role is interrupted, run it again to continue. The result is in the variable C(expand_grown).
     options:

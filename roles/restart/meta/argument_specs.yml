@@ -10,8 +10,8 @@ argument_specs:
         Uses the same health checks as an update, and does not change the pod template. The member that leads the most raft groups
         restarts last.
       - >-
-        If the role is interrupted, run it again to continue. No member restarts twice. After a completed run, a new run restarts
-        the members again. The result is in the variable C(restart_result).
+        If the role is interrupted, run it again to continue. Members that it has restarted within the last hour are skipped. After
+        a completed run, a new run restarts the members again. The result is in the variable C(restart_result).
     options:
       restart_namespace:
         description: Namespace of the cluster.

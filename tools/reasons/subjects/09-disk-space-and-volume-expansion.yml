@@ -7,7 +7,8 @@ introduction: |
 codes:
   volume_full:
     meaning: |
-      A member's volume has less free space, or fewer free inodes, than ``pc_min_free_percent`` requires.
+      A member's or the broker's volume has less free space, or fewer free inodes, than ``pc_min_free_percent`` requires. A broker whose volume is
+      nearly full stops.
 
       *To confirm:* Run ``kubectl exec POD -- df``, if the image contains ``df``.
     hint: >-

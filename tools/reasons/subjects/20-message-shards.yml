@@ -43,7 +43,7 @@ codes:
     meaning: |
       A topic has no shard, so the broker refuses every message for it. RobustMQ can leave a topic in that state when a last will creates it.
     hint: >-
-      Wait two minutes: the broker's pod repairs a topic that has had no shard for a minute. If the topic stays unusable, run the ``broker`` playbook.
+      Wait two minutes, in which the broker's pod repairs such a topic. If that fails, delete the topic as docs/docsite/rst/broker.rst describes.
   sync_stalled:
     meaning: |
       The broker's pod has failed to sync its volume, or a sync has not ended.
