@@ -152,7 +152,6 @@ UNDOCUMENTED_COMMANDS = {
     "report -e pc_receipts=update-1a2b3c",
     "report -e pc_report_dest=/var/tmp/reports",
     "status -e @cluster.yml",
-    "status -e pc_status_probe=true",
     f"upgrade -e {IMAGE}:0.4.0",
     f"upgrade -e {IMAGE}:0.4.0 --check",
     f"upgrade -e {IMAGE}:0.4.0 -e pc_canary=true",
