@@ -48,6 +48,11 @@ NEXT_BY_OPERATION = {
 # After a success, the hint of the first of these warnings is the next step.
 URGENT_WARNINGS = ("brokers_several", "broker_outdated", "mqtt_published")
 UNDO_UPDATE_ADVICE = "If the update caused this, undo it with the rollback playbook."
+TEST_MESSAGES_ADVICE = "To test that MQTT messages flow, run the status playbook with pc_status_probe=true."
+CONVERT_BROKER_ADVICE = (
+    "The members are converted for this release. To convert the broker too, run the broker playbook at a time"
+    " when all MQTT clients may be disconnected."
+)
 FLEET_ADVICE = (
     "To see all findings of one cluster, run the status playbook for that cluster's inventory host. For the"
     " cluster in the worst state, run:"
@@ -442,9 +447,16 @@ def _suggest_step_for_brokers(run: PlaybookRun, result: Result, warnings: t.Sequ
         if any(text.startswith(code) for text in warnings):
             return get_rule(code).hint.replace("``", "")
     if result.get("connection"):
-        return "To test that MQTT messages flow, run the status playbook with pc_status_probe=true."
+        return TEST_MESSAGES_ADVICE
+    applied = next((each for each in run.results if each and each.get("broker")), {})
+    return _suggest_broker_after_deploy(applied) if run.operation == "deploy" else ""
+
+
+def _suggest_broker_after_deploy(applied: Result) -> str:
+    """Return the next step for the managed broker; empty if the cluster cannot have one."""
+    if applied.get("managed_broker"):
+        return CONVERT_BROKER_ADVICE if applied.get("conversion_steps") else TEST_MESSAGES_ADVICE
     # Only the profile whose members have a storage engine can have a managed broker.
-    accesses = (each["broker"] for each in run.results if each and each.get("broker"))
-    if run.operation == "deploy" and any(access.get("ports", {}).get("engine") for access in accesses):
+    if applied.get("broker", {}).get("ports", {}).get("engine"):
         return "To serve MQTT clients, run the broker playbook, unless you have your own broker."
     return ""

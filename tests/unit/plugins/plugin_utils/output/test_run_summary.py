@@ -60,6 +60,22 @@ def test_run_summary_suggests_the_fix_for_an_outdated_broker_although_the_status
     assert list_playbooks(rows) == ["broker"]
 
 
+@pytest.mark.parametrize(
+    "applied, playbook",
+    [
+        ({"managed_broker": False}, "broker"),
+        ({"managed_broker": True}, "status"),
+        ({"managed_broker": True, "conversion_steps": ["record_layout"]}, "broker"),
+        ({"broker": {"ports": {"grpc": 1228}}}, "backup"),
+    ],
+)
+def test_deploy_suggests_the_broker_playbook_only_if_the_broker_is_missing_or_due_for_conversion(
+    applied, playbook
+):
+    rows = summarize("deploy", {"broker": {"ports": {"engine": 1779}}, **applied}, {"healthy": True})
+    assert list_playbooks(rows) == [playbook]
+
+
 def test_result_file_of_a_failed_job_includes_the_warnings_that_the_status_screen_already_showed(
     tmp_path, monkeypatch
 ):
