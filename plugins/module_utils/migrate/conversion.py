@@ -54,7 +54,7 @@ class Conversion(t.NamedTuple):
         """Return the sentences for the plan."""
         variables = ", ".join(f"pc_{name}={str(value).lower()}" for name, value in self.options.items())
         sentences = {
-            f"The cluster would be converted to layout {LAYOUT}.": self.is_due,
+            "The cluster would be converted for this release.": self.is_due,
             "The members would get the agent, which replaces any pod scripts.": self.adds_agent,
             f"Its restarts would be protected as with {variables}.": self.options,
             "The admin API would get generated credentials instead of the publicly known ones.": (

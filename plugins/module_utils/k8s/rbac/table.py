@@ -300,7 +300,8 @@ DRILL_ANYWHERE = _add(
     _in_cluster("", "configmaps secrets services persistentvolumeclaims", "create"),
     _in_cluster("apps", "statefulsets", "list create"),
     _in_cluster(NETWORKING, "networkpolicies", "create"),
-    alternative="A restore test in ``pc_drill_namespace`` needs only backup.yml.",
+    alternative="To do without admin.yml, set ``pc_drill_namespace`` to an empty namespace, and bind the"
+    " drill Role of backup.yml or operator.yml there.",
 )
 TEST_BROKER_ANYWHERE = _add(
     ADMIN,
