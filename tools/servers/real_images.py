@@ -25,7 +25,7 @@ from testbed import images, oci, paths
 from testbed.progress import CommandError, log_progress
 from tools.servers import image_archive
 
-LAYOUT_VERSION = "2"  # increase this whenever the same binary would be packed differently
+LAYOUT_VERSION = "3"  # increase this whenever the same binary would be packed differently
 MAX_CACHE_FOLDERS = 8  # an unpacked binary and an image for each of two servers, twice over
 ARCHIVE_NAME = "image.tar"
 _REGISTRY = "real.testbed"
@@ -224,8 +224,7 @@ def _list_image_libraries(binary: Path) -> list[Path]:
 
 def _pack_binary(server: ServerFile, archive: Path, name: str) -> str:
     """Pack a binary in the published image's layout, without data or log folders. Return the image digest."""
-    files = {str(library).lstrip("/"): library.read_bytes() for library in _list_image_libraries(server.path)}
-    files |= {
+    files = images.read_shared_libraries(str(server.path.resolve())) | {
         server.generation.binary: server.path.read_bytes(),
         **images.read_shell_files(),
         "etc/passwd": _PASSWD,
