@@ -6,6 +6,7 @@
 import gzip
 import io
 import json
+import shutil
 import stat
 import tarfile
 from pathlib import Path
@@ -105,6 +106,19 @@ def write_executable(tmp_path: Path, content: bytes) -> Path:
     path.write_bytes(content)
     path.chmod(stat.S_IRWXU)
     return path
+
+
+def test_image_has_a_library_from_another_folder_where_its_loader_searches(tmp_path, monkeypatch):
+    binary = Path(shutil.copy("/bin/ls", tmp_path))
+    library = next(each for each in real_images.list_libraries(binary) if each.name.startswith("libc."))
+    shutil.copy(library, tmp_path)
+    monkeypatch.setenv("LD_LIBRARY_PATH", str(tmp_path))
+    assert tmp_path / library.name in real_images.list_libraries(binary)
+    layers = []
+    monkeypatch.setattr(oci, "pack_layer", lambda files, _links: layers.append(files) or b"")
+    real_images.build_cached_archive(real_images.ServerFile(binary, BROKER, "v0.4.11", False), "server:1")
+    assert f"lib/x86_64-linux-gnu/{library.name}" in layers[0]
+    assert not [name for name in layers[0] if tmp_path.name in name]
 
 
 def get_rejection_message(path: Path) -> str:
