@@ -12,10 +12,11 @@ from dataclasses import dataclass
 from ...base.aliases import Object
 from ...cluster import names
 from ...cluster.model import Reason
-from ...k8s.objects import get_annotations
+from ...k8s.objects import get_annotations, get_exit_code
 from ...k8s.selectors import matches_selector
 from ...render import network
 from ...server.profiles import Profile
+from ..pending_pods import has_ended
 
 # Instead of a digest in the StatefulSet's annotation: the user has turned the NetworkPolicy off.
 OPEN_NETWORK = "off"
@@ -25,6 +26,12 @@ CLIENT_ROLE, TARGET_ROLE = "network-client", "network-target"
 def get_record(statefulset: Object | None) -> str | None:
     """Return the digest of the rules that have passed the test, or ``OPEN_NETWORK``, or else None."""
     return get_annotations(statefulset).get(names.NETWORK_TEST_ANNOTATION)
+
+
+def has_target_ended(pod: Object, profile: Profile) -> bool:
+    """Return whether this is the test's empty server, and has ended. The pod's phase shows that late."""
+    is_ended = has_ended(pod) or get_exit_code(pod, profile.container_name) is not None
+    return is_ended and pod["metadata"]["labels"].get(names.ROLE_LABEL) == TARGET_ROLE
 
 
 @dataclass(frozen=True)

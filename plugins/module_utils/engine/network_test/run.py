@@ -250,7 +250,7 @@ class _Test:
         return False
 
     def _raise_if_server_ended(self, pod: Object) -> None:
-        if has_ended(pod) and pod["metadata"]["labels"].get(names.ROLE_LABEL) == rules.TARGET_ROLE:
+        if rules.has_target_ended(pod, self.profile):
             cause = explain_exit(pod, self.profile.container_name) or "its pod was stopped"
             text = f"Cannot test NetworkPolicy {self.guarded.name} on an empty server: {cause}."
             raise Refused("pod_crashing", text, "Check ``pc_image`` and ``pc_resources``.")

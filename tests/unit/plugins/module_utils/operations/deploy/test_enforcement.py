@@ -89,3 +89,19 @@ def test_port_that_the_user_has_opened_to_the_test_pod_is_not_tested(opened, tes
 def test_advice_fits_the_platform_of_the_node(labels, version, advice):
     node = {"metadata": {"labels": labels}, "status": {"nodeInfo": {"kubeletVersion": version}}}
     assert advice in platforms.advise_on_enforcement(node)
+
+
+@pytest.mark.parametrize(
+    ("role", "phase", "state", "has_ended"),
+    [
+        (rules.TARGET_ROLE, "Running", {"running": {}}, False),
+        (rules.TARGET_ROLE, "Running", {"terminated": {"exitCode": 127}}, True),
+        (rules.TARGET_ROLE, "Failed", {}, True),
+        ("", "Running", {"terminated": {"exitCode": 1}}, False),  # the kubelet restarts a member
+    ],
+)
+def test_empty_server_has_ended_as_soon_as_its_container_has(role, phase, state, has_ended):
+    profile = PROFILES["v0_4"]
+    status = {"phase": phase, "containerStatuses": [{"name": profile.container_name, "state": state}]}
+    pod = {"metadata": {"labels": {names.ROLE_LABEL: role}}, "status": status}
+    assert rules.has_target_ended(pod, profile) is has_ended
