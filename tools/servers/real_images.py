@@ -25,7 +25,7 @@ from testbed import images, oci, paths
 from testbed.progress import CommandError, log_progress
 from tools.servers import image_archive
 
-LAYOUT_VERSION = "3"  # increase this whenever the same binary would be packed differently
+LAYOUT_VERSION = "3"  # increase this whenever the same files would be packed differently
 MAX_CACHE_FOLDERS = 8  # an unpacked binary and an image for each of two servers, twice over
 ARCHIVE_NAME = "image.tar"
 _REGISTRY = "real.testbed"
@@ -33,7 +33,6 @@ _RELEASE_PATTERN = re.compile(r"v?(\d+)\.(\d+)\.(\d+)")
 # A system account, as useradd -r creates it. Its UID differs from the one that members run as by default.
 _PASSWD = b"root:x:0:0:root:/:/bin/sh\nrobustmq:x:999:999:robustmq:/robustmq:/bin/sh\n"
 _GROUP = b"root:x:0:\nrobustmq:x:999:\n"
-_SHELL = Path("/bin/sh")  # the published image has a shell, which is used to stop the older generation
 
 Release = tuple[int, int, int]
 
@@ -200,9 +199,9 @@ def format_image_name(generation: Generation, release: str) -> str:
 
 def build_cached_archive(server: ServerFile, name: str) -> tuple[Path, str]:
     """Return the path of the cached image archive and the image's digest. Build the archive if necessary."""
+    files = {} if server.is_archive else _read_image_files(server)
     key_parts = [LAYOUT_VERSION, name, _hash_file(server.path)]
-    if not server.is_archive:
-        key_parts += [_hash_file(library) for library in _list_image_libraries(server.path)]
+    key_parts += [f"{path} {hashlib.sha256(content).hexdigest()}" for path, content in files.items()]
 
     def write_archive(folder: Path) -> None:
         log_progress(f"packing {server.path} as {name}")
@@ -210,7 +209,7 @@ def build_cached_archive(server: ServerFile, name: str) -> tuple[Path, str]:
         digest = (
             image_archive.copy_with_image_name(server.path, archive, name)
             if server.is_archive
-            else _pack_binary(server, archive, name)
+            else _pack_files(server, files, archive, name)
         )
         (folder / "image.json").write_text(json.dumps({"digest": digest}))
 
@@ -218,18 +217,18 @@ def build_cached_archive(server: ServerFile, name: str) -> tuple[Path, str]:
     return folder / ARCHIVE_NAME, str(json.loads((folder / "image.json").read_text())["digest"])
 
 
-def _list_image_libraries(binary: Path) -> list[Path]:
-    return [*dict.fromkeys([*list_libraries(binary), *list_libraries(_SHELL)])]
-
-
-def _pack_binary(server: ServerFile, archive: Path, name: str) -> str:
-    """Pack a binary in the published image's layout, without data or log folders. Return the image digest."""
-    files = images.read_shared_libraries(str(server.path.resolve())) | {
+def _read_image_files(server: ServerFile) -> dict[str, bytes]:
+    """Return the published image's layout for a binary, without data or log folders."""
+    return images.read_shared_libraries(str(server.path.resolve())) | {
         server.generation.binary: server.path.read_bytes(),
-        **images.read_shell_files(),
+        **images.read_shell_files(),  # the older generation is stopped through a shell
         "etc/passwd": _PASSWD,
         "etc/group": _GROUP,
     }
+
+
+def _pack_files(server: ServerFile, files: dict[str, bytes], archive: Path, name: str) -> str:
+    """Write the image archive, and return the image's digest."""
     entrypoint = (f"./{server.generation.binary.removeprefix('robustmq/')}",)
     spec = oci.ImageSpec(
         name, oci.pack_layer(files, {}), entrypoint, user="robustmq", working_dir="/robustmq"
