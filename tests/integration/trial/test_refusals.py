@@ -54,8 +54,9 @@ def test_image_that_cannot_delay_raft_log_purging_is_refused_unless_pc_log_hold_
 
 
 @pytest.mark.long
+@pytest.mark.parametrize("playbook", ["upgrade", "deploy"])
 def test_upgrade_to_a_one_way_storage_format_needs_a_backup_and_cannot_be_rolled_back_once_complete(
-    members, tmp_path
+    members, tmp_path, playbook
 ):
     members.play_successfully("deploy")
     image, key_file = format_faulty_image_name("one-way"), create_key_file(tmp_path)
@@ -63,7 +64,7 @@ def test_upgrade_to_a_one_way_storage_format_needs_a_backup_and_cannot_be_rolled
     create_backup(members, **key_file)
     members.play_successfully("upgrade", pc_image=image, pc_canary=True, **key_file)
     assert "storage_format_moved" in members.play_successfully("rollback").output
-    members.play_successfully("deploy", pc_image=image, **key_file)
+    members.play_successfully(playbook, pc_image=image, **key_file)
     assert members.play("rollback").failure()["reason"] == "storage_format_moved"
 
 
