@@ -76,16 +76,14 @@ class Endpoint:
 
     def get(self, path: str, timeout_seconds: float = TIMEOUT_SECONDS, body: bytes | None = None) -> bytes:
         """Return the body of a reply of the admin API. With a JSON body, the request is a POST."""
-        with self._request(path, body, timeout_seconds, _JSON_HEADERS) as (status, _headers, chunks):
-            if status != 200:
-                raise ValueError(f"The server answered with HTTP {status}.")
+        with self._request_admin_api(path, body, timeout_seconds) as chunks:
             return _join(chunks)
 
     def stream_rows(
         self, path: str, body: bytes | None = None, timeout_seconds: float = TIMEOUT_SECONDS
     ) -> t.Iterator[admin_lists.Row]:
         """Yield the rows of a list of the admin API as they arrive. A body is JSON."""
-        with self._request(path, body, timeout_seconds, _JSON_HEADERS) as (_status, _headers, chunks):
+        with self._request_admin_api(path, body, timeout_seconds) as chunks:
             yield from admin_lists.split_rows(chunks)
 
     def read_status(self, timeout_seconds: float = TIMEOUT_SECONDS) -> dict[str, RaftGroupView]:
@@ -113,6 +111,15 @@ class Endpoint:
         if self._connection:
             self._connection.close()
         self._connection = None
+
+    @contextlib.contextmanager
+    def _request_admin_api(
+        self, path: str, body: bytes | None, timeout_seconds: float
+    ) -> t.Iterator[t.Iterator[bytes]]:
+        with self._request(path, body, timeout_seconds, _JSON_HEADERS) as (status, _headers, chunks):
+            if status != 200:
+                raise ValueError(f"The server answered with HTTP {status}.")
+            yield chunks
 
     @contextlib.contextmanager
     def _request(

@@ -92,6 +92,14 @@ def test_bad_reply_fails_in_time_with_bounded_memory_and_is_not_quoted(reply, me
     assert address in str(failure.value) and SECRET.decode() not in str(failure.value)
 
 
+def test_refused_list_of_the_admin_api_is_reported_with_its_status():
+    with (
+        serve(*BAD_REPLIES["HTTP error"]) as address,
+        pytest.raises(CallFailed, match="answered with HTTP 500"),
+    ):
+        list(Endpoint(address).stream_rows("/api/mqtt/client/list", CALL.body))
+
+
 def test_rejected_call_names_the_status_and_keeps_the_servers_message_apart():
     with (
         serve(*BAD_REPLIES["gRPC error"]) as address,
