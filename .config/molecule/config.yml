@@ -17,23 +17,10 @@ platforms:
 provisioner:
   name: ansible
   env:
-    # Parallel scenarios share the ephemeral directory, and the inventory in it. So no scenario may change the inventory.
+    # Parallel scenarios share the ephemeral directory.
     XDG_STATE_HOME: ${MOLECULE_EPHEMERAL_DIRECTORY}/state-${MOLECULE_SCENARIO_NAME}
-  inventory:
-    hosts:
-      all:
-        hosts:
-          localhost:
-            ansible_connection: local
-            ansible_python_interpreter: "{{ ansible_playbook_python }}"
-            scenario_namespace: molecule-{{ lookup('env', 'MOLECULE_SCENARIO_NAME') | replace('_', '-') }}
-            scenario_state: "{{ lookup('env', 'XDG_STATE_HOME') }}"
-            # Variables for playbooks and roles.
-            pc_namespace: "{{ scenario_namespace }}"
-            pc_storage_size: 1Gi
-            pc_probes: {preset: basic, readiness: {initialDelaySeconds: 1, periodSeconds: 1}}
-            pc_resources: {requests: {cpu: 20m, memory: 32Mi}, limits: {cpu: 1000m, memory: 256Mi}}
-            pc_stable_seconds: 1
+  # Molecule's own inventory cannot hold the variables: each step of any scenario deletes it and writes it again.
+  ansible_args: ["--inventory=${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/inventory.yml"]
   playbooks:
     prepare: ../shared/prepare.yml
     cleanup: ../shared/cleanup.yml  # molecule skips the destroy step when scenarios run in parallel
