@@ -849,6 +849,8 @@ releases:
         has free space.
       - broker - only the broker sends last wills. Subscribers get fewer copies,
         and a will no longer freezes a member while the will's topic is created.
+      - broker - a restarted member no longer repeats delayed last wills, and no longer
+        freezes if the broker restarts at the same time.
       - broker - a new pod admits clients only when the members reach it, so a subscription
         that it acknowledges delivers.
       - broker - a power loss takes the acknowledged messages of the last 0.2 seconds,

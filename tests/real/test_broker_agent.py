@@ -5,19 +5,25 @@
 from __future__ import annotations
 
 import contextlib
+import pathlib
 import re
 import signal
+import socket
 import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.agent import settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.grpc import Endpoint
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render.member_services import (
+    DEFAULT_ENGINE_PORTS,
+)
 
 from tests.integration.broker.support import run_status, wait_for_payloads
-from tests.integration.support.cluster import kubectl
+from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import unplanned
+from tests.integration.support.members.member_processes import find_server_pid_in_pod
 from tests.real.support import agent_stress
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.mqtt import SUCCESS, Connection
@@ -26,6 +32,8 @@ from tests.real.support.raw_mqtt import RawClient
 pytestmark = pytest.mark.long
 
 STORM_SECONDS, REPAIR_SECONDS = 30, 10
+DELAY_SECONDS = 120
+WILL_TIMER_SECONDS = 30  # the broker starts the timer after twice the keep-alive
 
 
 @pytest.fixture(scope="module")
@@ -34,7 +42,7 @@ def broker(members):
     return ManagedBroker.deploy(members)
 
 
-def test_last_will_arrives_once_but_that_of_a_persistent_session_once_for_each_member(cluster, broker):
+def wait_until_members_leave_wills_to_the_broker(cluster):
     agents = [Endpoint(f"{pod['status']['podIP']}:{settings.PORT}") for pod in cluster.list_member_pods()]
 
     def read_counts():
@@ -42,6 +50,10 @@ def test_last_will_arrives_once_but_that_of_a_persistent_session_once_for_each_m
 
     before = read_counts()  # a first deployment of the broker creates the topic of the wills again
     wait_until(lambda: all(old != new for old, new in zip(before, read_counts())), seconds=120, pause=2)
+
+
+def test_last_will_arrives_once_but_that_of_a_persistent_session_once_for_each_member(cluster, broker):
+    wait_until_members_leave_wills_to_the_broker(cluster)
     wills = [("wills", str(number)) for number in range(20)]
     with broker.connect() as watcher:
         watcher.publish_until_accepted("wills", "first")
@@ -51,7 +63,41 @@ def test_last_will_arrives_once_but_that_of_a_persistent_session_once_for_each_m
         wait_for_payloads(watcher, wills)
         time.sleep(5)
     payloads = [each.payload for each in watcher.received]
-    assert [payloads.count(payload) for _topic, payload in wills] == [1] * 10 + [len(agents)] * 10
+    assert [payloads.count(payload) for _topic, payload in wills] == [1] * 10 + [3] * 10
+
+
+def test_delayed_last_will_and_delayed_message_arrive_once_after_all_members_have_restarted(cluster, broker):
+    wait_until_members_leave_wills_to_the_broker(cluster)
+    with broker.connect() as watcher:
+        watcher.publish_until_accepted("/later", "first")  # the broker adds a slash to a delayed topic
+        watcher.subscribe("/later")
+        watcher.publish_until_accepted(f"$delayed/{DELAY_SECONDS}/later", "message")
+        will = ("/later", "will")
+        Connection(broker.address, broker.superuser, will=will, will_delay_seconds=DELAY_SECONDS).close()
+        time.sleep(WILL_TIMER_SECONDS)
+        for ordinal in (3, 2, 1):
+            unplanned.evict(cluster, f"{NAME}-{ordinal}")
+
+        def list_payloads():
+            return sorted(each.payload for each in watcher.received if each.payload != "first")
+
+        assert not list_payloads(), "the restarts took longer than the delay"
+        wait_until(lambda: len(list_payloads()) >= 2, seconds=DELAY_SECONDS + WILL_TIMER_SECONDS)
+        time.sleep(5)
+    assert list_payloads() == ["message", "will"]
+
+
+def test_starting_member_does_not_call_the_brokers_storage_engine(cluster, broker):
+    """A member would freeze if the broker's pod were replaced during that call."""
+    member = f"{NAME}-3"
+    unplanned.delete_pods(cluster, member)
+    wait_until(
+        lambda: kubectl("logs", member, "-n", cluster.namespace).count("queue recovery completed") == 2
+    )
+    sockets = pathlib.Path(f"/proc/{find_server_pid_in_pod(cluster, member)}/net/tcp").read_text()
+    host = socket.inet_aton(broker.address)[::-1].hex().upper()
+    peers = {line.split()[2] for line in sockets.splitlines()}
+    assert not peers & {f"{host}:{port:04X}" for port in DEFAULT_ENGINE_PORTS}
 
 
 def test_every_topic_that_several_clients_have_created_soon_works_and_keeps_its_messages_in_a_crash(

@@ -10,11 +10,10 @@ from __future__ import annotations
 import typing as t
 
 from . import defaults, protocol
-from .cache_updates import CacheUpdate, Resource
-from .mqtt_records import TENANT, Topic, encode_string, encode_topic
+from .mqtt_records import encode_string
 from .profiles import Profile
 from .protocol import GrpcCall, MalformedReply
-from .shards import LAST_WILLS, RETAINED_MESSAGES, ByteReader
+from .shards import DELAYED_MESSAGE_TIMERS, LAST_WILLS, RETAINED_MESSAGES, WILL_TIMERS, ByteReader
 
 ROLE = "engine"
 # The members' duty acts only while this key has the value ON_BROKER.
@@ -23,11 +22,9 @@ KEY, ON_BROKER, ON_ALL_NODES = "placement-center-messages", "on-broker", "on-all
 SYSTEM_TOPICS = frozenset(
     {
         "$agent-report-info",
-        "$delay-queue-index",
+        DELAYED_MESSAGE_TIMERS,
         "$delay-queue-message",
-        # The data group's leader writes here before it sends some last wills. The broker can still store the
-        # topic: that write follows a call from the broker, and a member starts without the topic's node.
-        "$delay-task-index",
+        WILL_TIMERS,
         LAST_WILLS,
         RETAINED_MESSAGES,
         "$sys/qos2-inner-topic",
@@ -81,15 +78,6 @@ def build_key_request(profile: Profile, is_on_broker: bool) -> GrpcCall:
     """Return the request that turns the members' duty on or off."""
     body = protocol.encode_kv_set_request(KEY, ON_BROKER if is_on_broker else ON_ALL_NODES)
     return GrpcCall(f"{profile.kv_service}/Set", body)
-
-
-def build_empty_last_wills() -> CacheUpdate:
-    """Return the update after which a node finds no last will, and therefore sends none.
-
-    Every node is asked to send every will. Their copies race to create the will's topic, and a loser deletes
-    the will. A member also keeps a lock while it calls the broker, which can freeze all of its gRPC calls.
-    """
-    return CacheUpdate(Resource.TOPIC, encode_topic(Topic("", TENANT, LAST_WILLS, False, 0, frozenset())))
 
 
 def explain_unsuitable_settings(settings: defaults.Settings) -> str:

@@ -16,6 +16,8 @@ import typing as t
 from .cache_updates import CacheUpdate, Resource
 from .engine_role import SYSTEM_TOPICS
 from .mqtt_records import TENANT, Topic, encode_string, encode_topic
+from .shard_records import encode_local_segment, encode_local_shard
+from .shards import DELAYED_MESSAGE_TIMERS, STORAGE_MEMORY, WILL_TIMERS
 
 EVENTS = "$SYS/events"
 UNUSED = "$agent-report-info"  # only the protocol mq9 writes here
@@ -30,12 +32,12 @@ STATISTICS = tuple(
 CREATED_AT_START = (EVENTS, *sorted(SYSTEM_TOPICS))
 NAMES = (*CREATED_AT_START, *STATISTICS)
 # A starting broker reads these as a subscriber would, so they cannot have the additional shard.
-_READ_BY_OFFSET = ("$delay-queue-index", "$delay-task-index")
+_READ_BY_OFFSET = (DELAYED_MESSAGE_TIMERS, WILL_TIMERS)
 
 # "#" matches no line break, and "+" no empty level.
 HIDDEN_NAME = "//\n//\n//placement-center-internal"
 _OWNER = "placement-center-internal-topics"  # the name of the schema and of the additional shard
-_STORAGE_MEMORY, _SCHEMA_AVRO = 0, 2
+_SCHEMA_AVRO = 2
 
 
 def build_rules() -> t.Iterator[CacheUpdate]:
@@ -62,12 +64,8 @@ def build_topics(stored: t.Mapping[str, Topic], broker_id: int) -> t.Iterator[Ca
     :param stored: the internal topics that exist, by name.
     """
     # The broker sets up offsets only for segment 0, and does no other work for a segment without replicas.
-    shard = _encode_strings(_OWNER, _OWNER, "") + struct.pack("<6I", 1, 1, 1, 0, 1, _STORAGE_MEMORY)
-    yield CacheUpdate(
-        Resource.SHARD, shard + struct.pack("<2xQI?", 0, 1, True) + encode_string("") + bytes(8)
-    )
-    segment = encode_string(_OWNER) + struct.pack("<I24xIQIQI", 1, 0, broker_id, 0, 0, 0)
-    yield CacheUpdate(Resource.SEGMENT, segment)
+    yield CacheUpdate(Resource.SHARD, encode_local_shard(_OWNER, 1, STORAGE_MEMORY))
+    yield CacheUpdate(Resource.SEGMENT, encode_local_segment(_OWNER, 1, broker_id, False))
 
     topics = dict(stored)
     # The broker does not create a topic that it has in memory. Its first write to a new topic could fail, and

@@ -7,7 +7,7 @@ from __future__ import annotations
 import struct
 import typing as t
 
-from .mqtt_records import TopicStorage
+from .mqtt_records import TopicStorage, encode_string
 from .protocol import GrpcCall, MalformedReply, encode_frame, encode_message_field, encode_string_field
 from .shards import LIST_SHARDS, STORAGE_ROCKSDB, ByteReader
 
@@ -48,6 +48,20 @@ def decode_shard_record(record: bytes) -> ShardRecord:
     is_plain = state == (_RUNNING, 1, STORAGE_ROCKSDB) and not is_system
     after = record[len(before) + 8 :]
     return ShardRecord(uid, name, topic, is_plain, retention_seconds, created_at, before, after)
+
+
+def encode_local_shard(name: str, segment: int, storage_type: int, retention_seconds: int = 0) -> bytes:
+    """Return the record of a system shard with one segment and one replica, for a node's memory."""
+    names = b"".join(map(encode_string, (name, name, "")))
+    state = struct.pack("<6I", segment, segment, segment, _RUNNING, 1, storage_type)
+    return names + state + struct.pack("<2xQI?", retention_seconds, 1, True) + encode_string("") + bytes(8)
+
+
+def encode_local_segment(name: str, segment: int, leader_id: int, has_replica: bool) -> bytes:
+    """Return the record of a writable segment. Its leader is its only replica, if it has one."""
+    replicas = struct.pack("<3Q", 1, 0, leader_id) + encode_string("") + struct.pack("<2Q", 1, leader_id)
+    start = encode_string(name) + struct.pack("<I", segment)
+    return start + (replicas if has_replica else bytes(16)) + struct.pack("<12xQ16x", leader_id)
 
 
 def build_read_request(name: str) -> GrpcCall:

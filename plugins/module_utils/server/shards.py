@@ -34,10 +34,11 @@ LIST_NODES = protocol.GrpcCall("/meta.service.common.MetaServiceService/NodeList
 PROBE_TOPICS = tuple(f"$placement-center-probe/{number}" for number in range(48))
 
 RETAINED_MESSAGES, LAST_WILLS = "$retain-message", "$last-will-message"
+DELAYED_MESSAGE_TIMERS, WILL_TIMERS = "$delay-queue-index", "$delay-task-index"
 # The server reads these by key. Only a shard's leader writes the key index, so a replica cannot serve them.
 KEYED_TOPICS = frozenset({RETAINED_MESSAGES, LAST_WILLS, "$sys/qos2-inner-topic", "$delay-queue-message"})
 
-_TOPICS_WITHOUT_CLIENT_MESSAGES = frozenset({*PROBE_TOPICS, "$agent-report-info", "$delay-task-index"})
+_TOPICS_WITHOUT_CLIENT_MESSAGES = frozenset({*PROBE_TOPICS, "$agent-report-info", WILL_TIMERS})
 
 MAX_TOPICS_SHOWN = 10
 MAX_TOPIC_LENGTH = 80
@@ -45,7 +46,7 @@ MAX_TOPIC_LENGTH = 80
 _SEGMENT_STATE_COUNT = 6
 _SEGMENT_DELETING_STATES = (3, 4)  # PreDelete, Deleting
 _SEGMENT_UNAVAILABLE = 5
-_STORAGE_MEMORY, _STORAGE_FILES, STORAGE_ROCKSDB = 0, 1, 2
+STORAGE_MEMORY, _STORAGE_FILES, STORAGE_ROCKSDB = 0, 1, 2
 
 
 class Shard(t.NamedTuple):
@@ -167,7 +168,7 @@ def decode_shards(segment_messages: t.Iterable[bytes], shard_messages: t.Iterabl
             replicas=replicas,
             in_sync_replicas=state.in_sync_replicas,
             available=state.status != _SEGMENT_UNAVAILABLE,
-            in_memory=storage == _STORAGE_MEMORY,
+            in_memory=storage == STORAGE_MEMORY,
             updates_in_sync_replicas=storage != _STORAGE_FILES,
         )
         shards.append(shard)

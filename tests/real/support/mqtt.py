@@ -56,6 +56,7 @@ class Connection:
         resume: bool = False,
         keep_session: bool = False,
         will: tuple[str, str] | None = None,
+        will_delay_seconds: int = 0,
         tls: ssl.SSLContext | None = None,
     ) -> None:
         """Connect and log in.
@@ -76,7 +77,10 @@ class Connection:
         )
         client.username_pw_set(*credentials)
         if will:
-            client.will_set(*will, qos=1)
+            will_properties = Properties(PacketTypes.WILLMESSAGE)
+            if will_delay_seconds:
+                will_properties.WillDelayInterval = will_delay_seconds
+            client.will_set(*will, qos=1, properties=will_properties)
         client.on_connect = lambda _client, _data, _flags, code, _properties: self._record(0, code)
         client.on_publish = lambda _client, _data, packet, code, _properties: self._record(packet, code)
         client.on_subscribe = lambda _client, _data, packet, codes, _more: self._record(packet, codes[0])

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Leaves new topics and last wills to the broker.
+"""Leaves new topics, last wills and delayed messages to the broker.
 
 The duty removes the role ``engine`` from the member's registration. A member needs that role to start, and
 registers it at every start, before its storage engine opens a port. The member still serves the shards that
@@ -12,8 +12,9 @@ from __future__ import annotations
 import contextlib
 import time
 
+from ...server import member_topics
 from ...server.duties import ENGINE_ROLE
-from ...server.engine_role import KEY, ON_BROKER, Registration, build_empty_last_wills, decode_registration
+from ...server.engine_role import KEY, ON_BROKER, Registration, decode_registration
 from ...server.protocol import MalformedReply
 from ...server.shards import LIST_NODES
 from ..broker_cache import update_cache
@@ -36,6 +37,7 @@ class EngineRole(Duty):
     _has_found_leader = False
     _has_registered = False  # True once this start of the server has certainly registered
     _has_only_raft_role = False
+    _has_timer_shard = False
     _engine_port = 0
 
     def tick(self) -> float:
@@ -63,10 +65,8 @@ class EngineRole(Duty):
             return True
         self._has_registered = self._has_registered or self.pod.is_listening(self._engine_port)
         is_removed = self._remove_role(leader, own_id)
-        if self._has_registered and self._has_only_raft_role:
-            # This is repeated, because the member gets the stored record if the topic is created again.
-            update_cache(self, [build_empty_last_wills()])
-            self.counters["wills_left"] += 1
+        if self._has_registered and self._has_only_raft_role and own_id is not None:
+            self._replace_topics(own_id)
         if self._has_registered or not self._engine_port:
             return is_removed
         # Waiting for the engine's port would be too slow: it opens only after the engine has checked all
@@ -75,6 +75,17 @@ class EngineRole(Duty):
             time.sleep(0.01)
             self._remove_role(leader, own_id)
         return False
+
+    def _replace_topics(self, own_id: int) -> None:
+        if not self._has_timer_shard:
+            update_cache(self, member_topics.build_timer_shard(own_id))
+            admin_api = self.pod.connect(self.pod.settings.http_port)
+            admin_api.get(member_topics.LOAD_PATH, body=member_topics.LOAD_BODY)
+            update_cache(self, [member_topics.build_timer_segment(own_id)])
+            self._has_timer_shard = True
+        # This is repeated, because the member gets the stored record if a topic is created again.
+        update_cache(self, member_topics.build_topics())
+        self.counters["wills_left"] += 1
 
     def _remove_role(self, leader: Endpoint, own_id: int | None) -> bool:
         """Return whether the member's registration was seen to need no change."""

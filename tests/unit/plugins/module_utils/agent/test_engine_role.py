@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The duty that removes a member's role ``engine``, against prepared replies."""
 
+import re
 import socket
 
 import pytest
@@ -87,7 +88,28 @@ def test_started_member_without_clients_leaves_last_wills_to_the_broker(
         duty.tick()
     updates = [body for method, body in servers[2].requests if method == "UpdateCache"]
     assert (not updates) == sends_wills
-    assert all(b"$last-will-message" in body for body in updates)
+    assert sends_wills or b"$last-will-message" in updates[-1]
+
+
+def test_member_gets_its_own_timers_once_and_loads_their_offsets_before_they_could_be_reset(
+    servers, leader, duty
+):
+    with socket.create_server(("127.0.0.1", 0)) as engine:
+        leader.own = [build_record(roles=("meta",), engine_port=engine.getsockname()[1])]
+        for _tick in range(3):
+            duty.tick()
+    calls = [(method, body) for method, body in servers[2].requests if method in ("UpdateCache", "list")]
+    shard, load, segment, topics, repeated = calls
+    assert load == ("list", b'{"shard_name": "placement-center-timers"}')
+    update_segment, create_segment = b"\x10\1\x18\x0a", b"\x18\x0a"
+    assert update_segment in shard[1] and update_segment not in segment[1] and create_segment in segment[1]
+    assert topics == repeated
+    _start, wills, delayed, timers = re.split(rb"\$last-will-message|\$delay-\w+-index", topics[1])
+    assert [b"placement-center-timers" in record for record in (wills, delayed, timers)] == [
+        False,
+        False,
+        True,
+    ]
 
 
 @pytest.mark.parametrize(
