@@ -8,7 +8,6 @@ import contextlib
 import pathlib
 import re
 import signal
-import socket
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -32,6 +31,7 @@ from tests.real.support.raw_mqtt import RawClient
 pytestmark = pytest.mark.long
 
 STORM_SECONDS, REPAIR_SECONDS = 30, 10
+LOOPBACK_IN_PROC = "0100007F"
 DELAY_SECONDS = 120
 WILL_TIMER_SECONDS = 30  # the broker starts the timer after twice the keep-alive
 
@@ -87,7 +87,8 @@ def test_delayed_last_will_and_delayed_message_arrive_once_after_all_members_hav
     assert list_payloads() == ["message", "will"]
 
 
-def test_starting_member_does_not_call_the_brokers_storage_engine(cluster, broker):
+@pytest.mark.usefixtures("broker")
+def test_starting_member_does_not_call_the_brokers_storage_engine(cluster):
     """A member would freeze if the broker's pod were replaced during that call."""
     member = f"{NAME}-3"
     unplanned.delete_pods(cluster, member)
@@ -95,9 +96,9 @@ def test_starting_member_does_not_call_the_brokers_storage_engine(cluster, broke
         lambda: kubectl("logs", member, "-n", cluster.namespace).count("queue recovery completed") == 2
     )
     sockets = pathlib.Path(f"/proc/{find_server_pid_in_pod(cluster, member)}/net/tcp").read_text()
-    host = socket.inet_aton(broker.address)[::-1].hex().upper()
-    peers = {line.split()[2] for line in sockets.splitlines()}
-    assert not peers & {f"{host}:{port:04X}" for port in DEFAULT_ENGINE_PORTS}
+    peers = [line.split()[2].split(":") for line in sockets.splitlines()[1:]]
+    ports = {int(port, 16) for host, port in peers if host != LOOPBACK_IN_PROC}
+    assert settings.PROFILE.grpc_port in ports and ports.isdisjoint(DEFAULT_ENGINE_PORTS)
 
 
 def test_every_topic_that_several_clients_have_created_soon_works_and_keeps_its_messages_in_a_crash(
