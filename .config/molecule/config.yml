@@ -20,7 +20,7 @@ provisioner:
     # Parallel scenarios share the ephemeral directory.
     XDG_STATE_HOME: ${MOLECULE_EPHEMERAL_DIRECTORY}/state-${MOLECULE_SCENARIO_NAME}
   # Molecule's own inventory cannot hold the variables: each step of any scenario deletes it and writes it again.
-  ansible_args: ["--inventory=${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/inventory.yml"]
+  ansible_args: ["--inventory=${MOLECULE_PROJECT_DIRECTORY}/.config/molecule/inventory.yml"]
   playbooks:
     prepare: ../shared/prepare.yml
     cleanup: ../shared/cleanup.yml  # molecule skips the destroy step when scenarios run in parallel
