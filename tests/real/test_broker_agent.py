@@ -63,7 +63,7 @@ def test_last_will_arrives_once_but_that_of_a_persistent_session_once_for_each_m
         wait_for_payloads(watcher, wills)
         time.sleep(5)
     payloads = [each.payload for each in watcher.received]
-    assert [payloads.count(payload) for _topic, payload in wills] == [1] * 10 + [3] * 10
+    assert [payloads.count(payload) for _topic, payload in wills] == [1] * 10 + [len(cluster.ordinals)] * 10
 
 
 def test_delayed_last_will_and_delayed_message_arrive_once_after_all_members_have_restarted(cluster, broker):

@@ -200,8 +200,8 @@ def format_image_name(generation: Generation, release: str) -> str:
 def build_cached_archive(server: ServerFile, name: str) -> tuple[Path, str]:
     """Return the path of the cached image archive and the image's digest. Build the archive if necessary."""
     files = {} if server.is_archive else _read_image_files(server)
-    key_parts = [LAYOUT_VERSION, name, _hash_file(server.path)]
-    key_parts += [f"{path} {hashlib.sha256(content).hexdigest()}" for path, content in files.items()]
+    hashes = [f"{path} {hashlib.sha256(content).hexdigest()}" for path, content in files.items()]
+    key_parts = [LAYOUT_VERSION, name, *([_hash_file(server.path)] if server.is_archive else hashes)]
 
     def write_archive(folder: Path) -> None:
         log_progress(f"packing {server.path} as {name}")
