@@ -260,7 +260,7 @@ def parse_progress(log: str) -> ResticProgress | None:
         return None
 
     latest = statuses[-1]
-    return ResticProgress(
+    progress = ResticProgress(
         bytes_done=read_non_negative_int_field(latest, "bytes_done")
         or read_non_negative_int_field(latest, "bytes_restored")
         or 0,
@@ -270,6 +270,8 @@ def parse_progress(log: str) -> ResticProgress | None:
         or 0,
         seconds_left=read_non_negative_int_field(latest, "seconds_remaining"),
     )
+    # A running server's volume can outgrow the total, and restic then estimates thousands of years.
+    return progress._replace(seconds_left=None) if progress.bytes_done > progress.bytes_total else progress
 
 
 def read_non_negative_int_field(entry: Object, key: str) -> int | None:

@@ -410,6 +410,7 @@ FIRST_STATUS = '{"message_type":"status","percent_done":0}'
     [
         (BACKUP % (2, 151375872), ResticProgress(151375872, 400000000, 0, 3)),
         (BACKUP % (1, 5) + "\n" + BACKUP % (2, 7), ResticProgress(7, 400000000, 0, 3)),
+        (BACKUP % (2, 400000001), ResticProgress(400000001, 400000000, 0, None)),
         (RESTORE, ResticProgress(232638882, 400000000, 0, None)),
         (RESTORED, ResticProgress(232, 400, 4, None)),
         (FIRST_STATUS, ResticProgress(0, 0, 0, None)),
@@ -420,6 +421,7 @@ FIRST_STATUS = '{"message_type":"status","percent_done":0}'
     ids=[
         "a backup",
         "the newest status is used",
+        "a volume that has outgrown its total has no estimate",
         "a restore",
         "a restore with files",
         "nothing known yet",
