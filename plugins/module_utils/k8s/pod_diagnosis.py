@@ -72,7 +72,8 @@ def describe_abnormal_termination(pod: Object, container_name: str) -> str:
     if terminated.get("reason") in START_FAILURE_REASONS:
         return f"{terminated['reason']}: {format_safe_excerpt(terminated.get('message') or 'no message')}"
     status = pod.get("status", {})
-    return f"{status['reason']}: {status.get('message', 'no message')}" if status.get("reason") else ""
+    message = format_safe_excerpt(status.get("message") or "no message")
+    return f"{status['reason']}: {message}" if status.get("reason") else ""
 
 
 def _diagnose_container(conditions: Object, container: Object) -> tuple[str, str]:

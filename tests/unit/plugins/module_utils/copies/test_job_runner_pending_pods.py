@@ -92,7 +92,7 @@ def test_oom_kill_is_an_abnormal_termination_but_an_error_exit_is_not(pod: Objec
 
 def test_pod_eviction_is_reported_with_the_kubelets_message() -> None:
     pod = build_pod("Failed")
-    pod["status"] |= {"reason": "Evicted", "message": EVICTED}
+    pod["status"] |= {"reason": "Evicted", "message": f"{EVICTED} "}  # the kubelet adds this space
     assert describe_abnormal_termination(pod, "restic") == f"Evicted: {EVICTED}"
 
 
