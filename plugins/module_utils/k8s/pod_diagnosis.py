@@ -72,8 +72,9 @@ def describe_abnormal_termination(pod: Object, container_name: str) -> str:
     if terminated.get("reason") in START_FAILURE_REASONS:
         return f"{terminated['reason']}: {format_safe_excerpt(terminated.get('message') or 'no message')}"
     status = pod.get("status", {})
-    message = format_safe_excerpt(status.get("message") or "no message")
-    return f"{status['reason']}: {message}" if status.get("reason") else ""
+    if status.get("reason"):
+        return f"{status['reason']}: {format_safe_excerpt(status.get('message') or 'no message')}"
+    return ""
 
 
 def _diagnose_container(conditions: Object, container: Object) -> tuple[str, str]:
