@@ -20,6 +20,8 @@ from .grpc import CallFailed, Endpoint
 from .settings import Settings
 
 T = t.TypeVar("T")
+RETRY_SECONDS = 2.0  # after a step or a thread that has failed
+THREAD_PROBLEM_SECONDS = 60.0  # a restarted thread counts as working after this time
 
 
 def write_log_line(text: str) -> None:
@@ -69,12 +71,14 @@ class Refusal(Exception):
 class Duty:
     """One thing that the agent does for the server. A subclass overrides the steps that it needs.
 
-    A step that raises an exception or hangs is reported as the duty's problem, and stops nothing else.
+    A step that raises an exception or hangs is reported as the duty's problem, and stops no other duty.
     The agent's port needs no login, so a problem must not quote a client's ID, topic or message.
     """
 
     name: t.ClassVar[str]
-    is_guard: t.ClassVar[bool] = False  # if True, the server never starts unless ``prepare`` has returned
+    # If True, ``prepare`` and ``admit`` are repeated until they work, and the server or the clients wait.
+    # Each duty gives the reason for its choice. A leak or a loss outweighs a delay.
+    is_required: t.ClassVar[bool] = False
     # A step counts as hung after this time without a call of ``wait`` or ``report_progress``.
     timeout_seconds: float = 300
 
@@ -84,6 +88,7 @@ class Duty:
         self.waiting_for = ""  # the startup probe shows it
         self.counters: collections.Counter[str] = collections.Counter()  # the metrics show them
         self.progress_at_by_thread: dict[int, float] = {}  # of each step that has not returned
+        self._thread_failure, self._thread_failed_at = "", 0.0
 
     def prepare(self) -> None:
         """Run before the server starts, after the earlier duties' ``prepare``."""
@@ -117,6 +122,28 @@ class Duty:
             self.log(text or "works again")
         self.problem = text
 
+    def start_thread(self, function: t.Callable[..., object], *arguments: object) -> threading.Thread:
+        """Run a function in a thread until it returns. An error is reported, and starts it again."""
+
+        def supervise() -> None:
+            while True:
+                try:
+                    function(*arguments)
+                    return
+                except Exception as error:
+                    text = format_safe_excerpt(f"a thread has failed: {describe_error(error)}")
+                if text != self.explain_thread_failure():
+                    self.log(text)
+                self._thread_failure, self._thread_failed_at = text, time.monotonic()
+                time.sleep(RETRY_SECONDS)
+
+        return start_thread(supervise)
+
+    def explain_thread_failure(self) -> str:
+        """Return why one of the duty's threads has recently failed; empty if none has."""
+        is_recent = time.monotonic() - self._thread_failed_at < THREAD_PROBLEM_SECONDS
+        return self._thread_failure if is_recent else ""
+
     def report_progress(self) -> None:
         """Show that a long step has not hung. A thread that the duty has started reports for all steps."""
         steps, thread = self.progress_at_by_thread, threading.get_ident()
@@ -145,3 +172,20 @@ class Duty:
                 if time.monotonic() > log_at:
                     self.log(f"waiting: {self.waiting_for}")
                     log_at = time.monotonic() + 20
+
+
+def start_thread(function: t.Callable[..., object], *arguments: object) -> threading.Thread:
+    """Start a thread that does not keep the agent from exiting. A duty uses ``Duty.start_thread``."""
+    thread = threading.Thread(target=function, args=arguments, daemon=True)
+    thread.start()
+    return thread
+
+
+def describe_error(error: Exception) -> str:
+    """Return an error's text, but only the type and place of an unexpected one, which may quote a client."""
+    if isinstance(error, CallFailed | Refusal | OSError):
+        return str(error)
+    trace = error.__traceback__
+    while trace and trace.tb_next:
+        trace = trace.tb_next
+    return f"{type(error).__name__} in {trace.tb_frame.f_code.co_qualname if trace else 'the agent'}"

@@ -11,8 +11,9 @@ import socket
 import threading
 import time
 
+from .duty import start_thread
 from .settings import ALIVE_PATH, METRICS_PATH, READY_PATH, STARTED_PATH, STATUS_PATH
-from .supervisor import Supervisor, start_thread
+from .supervisor import Supervisor
 
 MAX_CONNECTIONS = 64  # that are sending their request, and that wait for each probe
 MAX_REQUEST_BYTES = 8192

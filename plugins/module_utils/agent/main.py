@@ -9,10 +9,10 @@ import json
 import os
 import sys
 
-from .duty import Duty, Pod
+from .duty import Duty, Pod, start_thread
 from .endpoints import Port
 from .settings import Settings
-from .supervisor import Supervisor, start_thread
+from .supervisor import Supervisor
 
 
 def create_duty(pod: Pod, name: str) -> Duty:
@@ -28,7 +28,7 @@ def create_duty(pod: Pod, name: str) -> Duty:
         failure = error
 
     class Unusable(Duty):
-        name, is_guard = kind.name, kind.is_guard
+        name, is_required = kind.name, kind.is_required
 
         def prepare(self) -> None:
             raise failure

@@ -11,16 +11,15 @@ import threading
 import time
 import typing as t
 
-from .duty import Duty, Pod, Refusal, write_log_line
+from .duty import RETRY_SECONDS, Duty, Pod, Refusal, describe_error, start_thread, write_log_line
 from .grpc import CallFailed
 from .processes import start_process
 
-RETRY_SECONDS = 2.0  # after a step that has failed
 # Elections and restarts fail calls for a short time, which is no problem of a duty.
 TOLERATED_FAILURE_SECONDS = 30.0
 # The timeout of the steps for which the kubelet waits: the probes' checks, and ``finish``.
 SHORT_TIMEOUT_SECONDS = 18.0
-GUARD_FAILED_EXIT_CODE, CANNOT_START_EXIT_CODE = 70, 127
+CANNOT_START_EXIT_CODE = 127
 STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)  # an image can name either as its stop signal
 
 StepName = t.Literal["prepare", "admit", "tick", "check_ready", "check_alive", "finish"]
@@ -46,11 +45,9 @@ class Supervisor:
             signal.signal(number, lambda received, _frame: os._exit(128 + received))
         for duty in self.duties:
             self.starting = duty
-            error = self._await_step(duty, "prepare")
+            error = self._await_start_step(duty, "prepare")
             if isinstance(error, Refusal):
                 return error.exit_code
-            if error and duty.is_guard:
-                return GUARD_FAILED_EXIT_CODE
         self.starting = None
 
         for number in STOP_SIGNALS:
@@ -63,7 +60,7 @@ class Supervisor:
     def explain_problem(self, duty: Duty) -> str:
         """Return why a duty does not work; empty if it does."""
         hangs = (self._explain_hang(duty, name) for name in t.get_args(StepName))
-        return next(filter(None, hangs), duty.problem)
+        return next(filter(None, hangs), duty.problem or duty.explain_thread_failure())
 
     def ask(self, check: t.Literal["check_ready", "check_alive"]) -> str:
         """Return the first duty's objection to a probe. Only one thread at a time may run each check.
@@ -110,7 +107,7 @@ class Supervisor:
     def _admit(self) -> None:
         for duty in self.duties:
             self.starting = duty
-            self._await_step(duty, "admit")
+            self._await_start_step(duty, "admit")
         self.starting = None
         self.pod.admitted.set()
 
@@ -132,7 +129,16 @@ class Supervisor:
                 return
             time.sleep(max(0, result))
 
-    def _await_step(self, duty: Duty, name: StepName) -> object:
+    def _await_start_step(self, duty: Duty, name: t.Literal["prepare", "admit"]) -> object:
+        """Return a step's result or error. Repeat a required duty's step until it works or refuses."""
+        while True:
+            result = self._await_step(duty, name, waits_if_hung=duty.is_required)
+            if not (duty.is_required and isinstance(result, Exception)) or isinstance(result, Refusal):
+                duty.waiting_for = ""
+                return result
+            duty.wait(duty.problem, RETRY_SECONDS)
+
+    def _await_step(self, duty: Duty, name: StepName, waits_if_hung: bool = False) -> object:
         """Wait until a step has returned, failed or hung, and return its result or the error."""
         if getattr(type(duty), name) is getattr(Duty, name):
             return None
@@ -147,11 +153,9 @@ class Supervisor:
         thread = start_thread(run)
         while thread.is_alive():
             thread.join(min(1, duty.timeout_seconds))
-            if (hang := self._explain_hang(duty, name)) and not (duty.is_guard and name == "prepare"):
+            if (hang := self._explain_hang(duty, name)) and not waits_if_hung:
                 duty.log(hang)
                 return Hung(hang)
-        if name in ("prepare", "admit"):
-            duty.waiting_for = ""
         return results[0]
 
     def _run_step(self, duty: Duty, name: StepName) -> t.Any:
@@ -180,20 +184,3 @@ class Supervisor:
             timeout_seconds = min(timeout_seconds, SHORT_TIMEOUT_SECONDS)
         seconds = now - duty.progress_at_by_thread.get(self._threads.get((duty, name), 0), now)
         return f"it has made no progress for {seconds:.0f} s" if seconds > timeout_seconds else ""
-
-
-def start_thread(function: t.Callable[..., object], *arguments: object) -> threading.Thread:
-    """Start a thread that does not keep the agent from exiting."""
-    thread = threading.Thread(target=function, args=arguments, daemon=True)
-    thread.start()
-    return thread
-
-
-def describe_error(error: Exception) -> str:
-    """Return an error's text, but only the type and place of an unexpected one, which may quote a client."""
-    if isinstance(error, CallFailed | Refusal | OSError):
-        return str(error)
-    trace = error.__traceback__
-    while trace and trace.tb_next:
-        trace = trace.tb_next
-    return f"{type(error).__name__} in {trace.tb_frame.f_code.co_qualname if trace else 'the agent'}"

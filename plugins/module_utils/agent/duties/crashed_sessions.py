@@ -29,7 +29,6 @@ from ..leaders import DATA
 from ..new_connections import NewConnections
 from ..redelivery import Redelivery
 from ..rules import crashed_sessions as rules
-from ..supervisor import start_thread
 from ..tcp_peers import encode_peer, list_peers
 
 EVENTS_SECONDS, IDLE_SECONDS = 0.5, 0.9  # an endpoint keeps its connection for a second
@@ -67,8 +66,8 @@ class CrashedSessions(Duty):
             if not self.pod.admitted.wait(1):
                 return 0
             self._events = EventReader(self, EARLY_EVENTS)
-            start_thread(self._redelivery.run)
-            start_thread(self._new_connections.run)
+            self.start_thread(self._redelivery.run)
+            self.start_thread(self._new_connections.run)
         if time.monotonic() >= self._events_due_at:
             self._read_events(self._events)
         self._note_stored_connections()

@@ -27,7 +27,7 @@ class VolumeGuard(Duty):
     """The permit is a file with any content. The guard must precede every duty that writes to the volume."""
 
     name = VOLUME_GUARD
-    is_guard = True
+    is_required = True  # a server on an empty volume loses messages or raft writes
 
     def __init__(self, pod: Pod, permit_file: str = MEMBER_PERMIT_FILE) -> None:
         super().__init__(pod)

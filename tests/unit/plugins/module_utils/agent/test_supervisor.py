@@ -25,10 +25,10 @@ class Witness(Duty):
 FAULTS = {"raises": "raise KeyError('client-secret')", "hangs": "time.sleep(600)"}
 
 
-def define_faulty(step, fault, is_guard=False):
+def define_faulty(step, fault, is_required=False):
     return f"""{WITNESS}
 class Faulty(Duty):
-    timeout_seconds, is_guard = {0.2 if fault == FAULTS["hangs"] else 300}, {is_guard}
+    timeout_seconds, is_required = {0.2 if fault == FAULTS["hangs"] else 300}, {is_required}
     def {step}(self, *arguments):
         {fault}
 """
@@ -104,21 +104,55 @@ def test_problem_ends_when_its_step_succeeds_and_a_brief_failure_of_calls_is_no_
         assert agent.read_log().count("frozen") == 1 and "election" not in agent.read_log()
 
 
-@pytest.mark.parametrize(
-    "step, fault, code",
-    [
-        ("prepare", "raise Refusal('empty', 78)", 78),
-        ("prepare", FAULTS["raises"], 70),
-        ("__init__", FAULTS["raises"], 70),
-    ],
-)
-def test_server_does_not_start_if_a_guard_refuses_or_fails(tmp_path, step, fault, code):
-    with AgentProcess(tmp_path, ["faulty"], define_faulty(step, fault, is_guard=True), SERVER) as agent:
-        assert agent.process.wait(30) == code and "serving" not in agent.read_log()
+def test_server_does_not_start_if_a_duty_refuses(tmp_path):
+    code = define_faulty("prepare", "raise Refusal('empty', 78)", is_required=True)
+    with AgentProcess(tmp_path, ["faulty"], code, SERVER) as agent:
+        assert agent.process.wait(30) == 78 and "serving" not in agent.read_log()
 
 
-def test_server_does_not_start_while_a_guard_hangs_and_sigterm_then_ends_the_agent_at_once(tmp_path):
-    code = define_faulty("prepare", FAULTS["hangs"], is_guard=True)
+@pytest.mark.parametrize("step", ["__init__", "prepare", "admit"])
+@pytest.mark.parametrize("fault", FAULTS)
+def test_no_client_gets_in_while_a_required_duty_fails_or_hangs(tmp_path, step, fault):
+    fault = "raises" if step == "__init__" else fault  # a constructor does no I/O
+    with AgentProcess(tmp_path, ["faulty"], define_faulty(step, FAULTS[fault], True), SERVER) as agent:
+        assert wait_until(agent.read_problems, pause=0.02).keys() == {"faulty"}
+        status, cause = agent.get("/started")
+        assert status == 503 and cause.startswith("faulty: ") and "client-secret" not in cause
+        assert ("serving" in agent.read_log()) == (step == "admit")
+
+
+@pytest.mark.parametrize("step", ["prepare", "admit"])
+def test_a_required_step_is_repeated_until_it_works(tmp_path, step):
+    with AgentProcess(tmp_path, ["faulty"], define_faulty(step, "open('healthy')", True), SERVER) as agent:
+        wait_until(agent.read_problems, pause=0.02)
+        (tmp_path / "healthy").touch()
+        wait_until(lambda: agent.get("/started") == (200, ""))
+        assert not agent.read_problems()
+
+
+def test_a_thread_that_fails_is_reported_and_runs_again(tmp_path):
+    code = """
+    import os
+    patch("duty", RETRY_SECONDS=0.02, THREAD_PROBLEM_SECONDS=2)
+    class Threaded(Duty):
+        def tick(self):
+            self.start_thread(self.work, "client-secret")
+        def work(self, text):
+            if not os.path.exists("healthy"):
+                raise KeyError(text)
+            self.log("worked")
+    """
+    with AgentProcess(tmp_path, ["threaded"], code) as agent:
+        assert wait_until(agent.read_problems, pause=0.02) == {
+            "threaded": "a thread has failed: KeyError in Threaded.work"
+        }
+        (tmp_path / "healthy").touch()
+        wait_until(lambda: not agent.read_problems())
+        assert agent.read_log().count("worked") == 1 and "client-secret" not in agent.read_log()
+
+
+def test_server_does_not_start_while_a_required_duty_hangs_and_sigterm_then_ends_the_agent_at_once(tmp_path):
+    code = define_faulty("prepare", FAULTS["hangs"], is_required=True)
     with AgentProcess(tmp_path, ["faulty"], code, SERVER) as agent:
         wait_until(agent.read_problems)
         assert agent.get("/alive") == (200, "")
