@@ -61,22 +61,20 @@ def build_rules() -> t.Iterator[CacheUpdate]:
 def build_topics(stored: t.Mapping[str, Topic], broker_id: int) -> t.Iterator[CacheUpdate]:
     """Yield the changed topics. A broker that is still starting would store the additional shard in raft.
 
-    :param stored: the internal topics that exist, by name.
+    :param stored: the internal topics that exist, by name. These include all of CREATED_AT_START.
     """
     # The broker sets up offsets only for segment 0, and does no other work for a segment without replicas.
     yield CacheUpdate(Resource.SHARD, encode_local_shard(_OWNER, 1, STORAGE_MEMORY))
     yield CacheUpdate(Resource.SEGMENT, encode_local_segment(_OWNER, 1, broker_id, False))
 
-    topics = dict(stored)
     # The broker does not create a topic that it has in memory. Its first write to a new topic could fail, and
     # would count like a client's lost message.
-    if EVENTS in stored:
-        topics = {name: stored[EVENTS]._replace(name=name) for name in STATISTICS} | topics
+    topics = {name: stored[EVENTS]._replace(name=name) for name in STATISTICS} | dict(stored)
     for name, topic in topics.items():
         if name not in _READ_BY_OFFSET:
             yield CacheUpdate(Resource.TOPIC, encode_topic(topic, additional_shard=_OWNER))
-    if UNUSED in stored:  # a subscriber without a first offset asks the members again and again
-        yield CacheUpdate(Resource.TOPIC, encode_topic(stored[UNUSED]._replace(name=HIDDEN_NAME)))
+    # A subscriber without a first offset asks the members again and again.
+    yield CacheUpdate(Resource.TOPIC, encode_topic(stored[UNUSED]._replace(name=HIDDEN_NAME)))
 
 
 def _encode_strings(*texts: str) -> bytes:

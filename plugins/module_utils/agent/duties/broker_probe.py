@@ -25,6 +25,7 @@ class BrokerProbe(Duty):
     """Any reply to an empty update of the broker's cache shows that the broker is alive."""
 
     name = BROKER_PROBE
+    is_required = False  # without the probe, a broker that serves loses nothing
 
     def admit(self) -> None:
         # The server replays its write-ahead files before it opens a port, and this probe would kill it.

@@ -20,6 +20,7 @@ class FullVolume(Duty):
     """A readiness probe would not be enough, because connected clients stay."""
 
     name = FULL_VOLUME
+    is_required = True  # on a full volume, the server acknowledges messages that it cannot store
     _has_opened_port = False
 
     def prepare(self) -> None:

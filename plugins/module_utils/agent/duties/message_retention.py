@@ -31,6 +31,7 @@ class MessageRetention(Duty):
     """Applies a new time within a minute, and looks for new topics every five minutes."""
 
     name = duties.MESSAGE_RETENTION
+    is_required = False  # without this duty, messages only stay longer
 
     def __init__(self, pod: Pod) -> None:
         super().__init__(pod)

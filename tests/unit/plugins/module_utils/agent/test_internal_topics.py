@@ -20,6 +20,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.m
     encode_string,
 )
 
+from tests.integration.support.eventually import wait_until
+
 from .fake_broker import FakeBroker
 
 
@@ -56,13 +58,6 @@ def test_a_starting_broker_gets_the_rules_but_no_changed_topic_that_it_would_sto
     assert not read_shards(broker).keys() & set(broker.topics)
 
 
-def test_a_missing_internal_topic_is_a_problem_and_does_not_keep_clients_out(broker):
-    broker.topics.remove(EVENTS)
-    duty = broker.create(duty_module.InternalTopics, wait_seconds=0)
-    duty.admit()
-    assert EVENTS in duty.problem and "$retain-message" in read_shards(broker)
-
-
 def assert_statistics_use_the_shard_of_the_events(broker):
     """The broker would count a write to a missing or new shard as a lost message, if that write failed."""
     shards = read_shards(broker)
@@ -77,16 +72,17 @@ def test_a_new_broker_has_a_shard_for_its_statistics_before_it_writes_them(broke
     assert duty.tick() is None and not broker.server.requests
 
 
-def test_a_topic_that_is_created_late_is_hidden_and_gives_the_statistics_their_shard(broker):
+def test_clients_wait_for_a_topic_that_is_created_late_until_it_is_hidden(broker):
     broker.topics.remove(EVENTS)
     duty = broker.create(duty_module.InternalTopics, wait_seconds=0)
-    assert duty.tick()  # before ``admit``
-    duty.admit()
-    update_count = len(broker.updates)
-    assert duty.tick() and EVENTS in duty.problem and len(broker.updates) == update_count
+    admitting = duty.start_thread(duty.admit)
+    wait_until(lambda: EVENTS in duty.problem, pause=0.02)
+    admitting.join(1.5)
+    assert admitting.is_alive() and duty.is_required
 
     broker.topics.append(EVENTS)
-    assert duty.tick() is None and not duty.problem
+    admitting.join(10)
+    assert not admitting.is_alive() and not duty.problem
     assert_statistics_use_the_shard_of_the_events(broker)
     assert "placement-center-internal-topics" in read_shards(broker)[EVENTS]
 
