@@ -7,9 +7,12 @@ from __future__ import annotations
 import contextlib
 import ctypes
 import itertools
+import json
 import socket
 import struct
 import time
+import urllib.request
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -132,6 +135,81 @@ def test_a_subscriber_gets_the_message_that_was_in_flight_when_it_left(broker, e
         assert received[-2:] == ["in flight", "kept"] and "first" not in received
         server.publish(f"{ending}/other", "other")
         device.receive_until("other")
+
+
+def test_no_subscriber_misses_its_message_whenever_it_leaves_and_returns(broker):
+    """The second leaves during the first one's rewind. The third returns after the broker's last resend."""
+    connect = connect_to(broker)
+    with connect("server", clean=True) as server:
+        devices = {name: connect(name) for name in ("early", "during", "returning")}
+        for name, device in devices.items():
+            subscribe(broker, device, f"vanishing/{name}")
+        time.sleep(1)
+        for name, seconds in zip(devices, (RETRY_SECONDS + 1, 0, RETRY_SECONDS - 3)):
+            server.publish(f"vanishing/{name}", "in flight")
+            devices[name].socket.settimeout(2 * RETRY_SECONDS)
+            devices[name].receive(acknowledge=False)
+            devices[name].drop()
+            time.sleep(seconds)
+    for name in reversed(devices):
+        with connect(name) as device:
+            device.socket.settimeout(2 * RETRY_SECONDS)
+            assert device.receive().payload == "in flight"
+
+
+def test_forged_events_delay_no_start_and_change_no_session_or_subscription(broker, row):
+    connect, address, login = connect_to(broker), broker.address, broker.superuser
+    with broker.connect() as publisher:
+        publisher.publish_until_accepted("foreign", "first")
+    with connect("victim") as victim, connect("forger", clean=True) as forger:
+        subscribe(broker, victim, "own")
+        value = {"ts": 2 * 10**12, "clientid": "victim"}
+        options = {"qos": 1, "nl": 0, "rh": 0, "rap": 0}
+        events = [
+            {"node_id": -1, "value": value | {"topic": "t", "subopts": options}},
+            {"node_id": 101, "value": value | {"topic": "foreign", "subopts": options}},
+            {"node_id": 101, "value": value | {"topic": "own"}},
+            {"value": value | {"connected_at": 1, "ipaddress": "{}:{}".format(*forger.socket.getsockname())}},
+            {"value": value | {"connected_at": 1, "ipaddress": "", "clientid": "\ud800" * 300}},
+        ]
+        with ThreadPoolExecutor(20) as pool:
+            wills = [("$SYS/events", json.dumps(each)) for each in events * 200]
+            list(pool.map(lambda will: Connection(address, login, will=will).close(), wills))
+        time.sleep(5)
+        forger.drop()
+        time.sleep(OFFLINE_SECONDS)
+        assert measure_delay(victim, "own") < 3
+    started_at = time.monotonic()
+    broker.crash()
+    row("start after a crash, with 1,000 forged events", f"{time.monotonic() - started_at:.0f} s")
+    with connect_to(broker)("victim") as victim:
+        victim.publish("foreign", "not subscribed")
+        assert "not subscribed" not in [
+            payload for _round in range(3) for payload in publish_and_receive(victim, "own")
+        ]
+    with urllib.request.urlopen(f"http://{broker.address}:1229/status", timeout=5) as reply:
+        assert not any(json.load(reply)["duties"].values())
+
+
+def publish_and_receive(client, topic):
+    """Return the payloads that arrive before the client's own message."""
+    client.publish(topic, marker := str(time.monotonic()))
+    return client.receive_until(marker)
+
+
+def test_two_subscriptions_with_one_raft_key_let_raft_rest_and_survive_a_restart(broker):
+    connect, topics = connect_to(broker), {"site/a": "cmd", "site": "a/cmd"}
+    for client_id, topic in topics.items():
+        with connect(client_id) as client:
+            subscribe(broker, client, topic)
+    time.sleep(5)
+    index = broker.cluster.read_applied_indexes(1)["metadata_0"]
+    time.sleep(5)
+    assert broker.cluster.read_applied_indexes(1)["metadata_0"] == index
+    broker.restart()
+    for client_id, topic in topics.items():
+        with connect_to(broker)(client_id) as client:
+            publish_and_receive(client, topic)
 
 
 def test_no_restart_drops_a_subscription_after_an_unsubscribe_or_revives_an_ended_one(broker):

@@ -79,6 +79,11 @@ class Endpoint:
         with self._request_admin_api(path, body, timeout_seconds) as chunks:
             return _join(chunks)
 
+    def stream_chunks(self, path: str, timeout_seconds: float) -> t.Iterator[bytes]:
+        """Yield the body of a reply of any length as it arrives."""
+        with self._request_admin_api(path, None, timeout_seconds) as chunks:
+            yield from chunks
+
     def stream_rows(
         self, path: str, body: bytes | None = None, timeout_seconds: float = TIMEOUT_SECONDS
     ) -> t.Iterator[admin_lists.Row]:

@@ -1,163 +1,199 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Gives a client the message again that was on its way when the client's connection ended.
+"""Finds the messages that were on their way when a client's connection ended, and has them delivered again.
 
-The broker waits for that message's acknowledgement for 5 or 20 seconds, and then moves the subscription's
+The broker waits for such a message's acknowledgement for 5 or 20 seconds, and then moves the subscription's
 position past the message. No other delivery moves a position while its client is offline.
+
+The positions do not show a message that is dropped before the first check or after the client's return, and
+there is no time to read the positions of thousands of clients or topics. The broker's counts of failed
+deliveries cover those cases. They come second, because a client can inflate that page of metrics. A client
+can also forge a line there, which repeats a message for a client that has just left, and hides none.
 """
 
 from __future__ import annotations
 
+import collections
 import contextlib
-import heapq
 import itertools
 import math
 import threading
 import time
 import typing as t
 
-from ..server import admin_lists, deliveries
+from ..server import deliveries
 from ..server.admin_lists import Row
-from ..server.cache_updates import Action, CacheUpdate, Resource
-from .broker_cache import update_cache
+from ..server.deliveries import Delivery
 from .duty import Duty
 from .grpc import CallFailed
-from .rules.crashed_sessions import compute_key, get_id_part
+from .positions import Offsets, Positions
+from .rewinds import Rewinds
+from .rules.crashed_sessions import choose_offsets_after_failure, compute_key
+from .schedule import Schedule
+from .settings import PROFILE
 
 CHECK_SECONDS = (0.5, 6.5, 21, 25)  # after the end of a connection
 RETURN_SECONDS = 2.0  # how late the duty can learn that a client has returned
 MAX_CHECKS = 4000  # that wait for their time
 MAX_POSITIONS = 5000  # that are remembered
-DECOY_SECONDS = 90  # other clients can stall the broker's deliveries for 20 s each
+TURN_READS = 50  # after this many positions, a check lets those of other clients go first
 REST_FACTOR = 5  # the pause after reading the positions, relative to the processor time used
+METRICS_SECONDS, METRICS_REST_FACTOR = 60, 50  # the pause is relative to the time of the broker's reply
+
+Check = t.Iterator[None]  # yields after each read
 
 
 class _Position(t.NamedTuple):
     subscription: Row
-    topic: str
-    offsets: dict[str, int]  # by shard
+    offsets: Offsets
 
 
 class _Absence:
     """The time from the end of a client's connection until its return."""
 
-    def __init__(self, last_check_at: float) -> None:
-        self.last_check_at = last_check_at
-        self.positions: list[_Position] | None = None  # None before the first check
+    def __init__(self, key: str) -> None:
+        self.key, self.began_at = key, time.monotonic()
         self.ended_at = math.inf  # Unix seconds
+        self.positions: dict[Delivery, _Position] = {}  # at the first check
+        self.has_all_positions = False  # True if the first check has read them in time
+        self.rewound: set[Delivery] = set()
+
+    def needs_failure_counts(self, is_last_chance: bool) -> bool:
+        """Return whether the counts can show a dropped message that the checks do not."""
+        return not self.has_all_positions or (is_last_chance and bool(self.positions))
 
 
 class Redelivery:
-    """Watches the positions of clients that have left. ``run`` needs its own thread."""
+    """Watches the clients that have left. No thread waits for another, because a late check misses a drop."""
 
     def __init__(self, duty: Duty) -> None:
-        self._duty, self._broker = duty, duty.pod.connect(duty.pod.settings.http_port)
-        self._changed = threading.Condition()
-        self._checks: list[tuple[float, str]] = []  # a heap of times and clients' keys
-        self._absences: dict[str, _Absence] = {}
+        self._duty, self._broker, self._rewinds = duty, Positions(duty), Rewinds(duty)
+        self._checks = Schedule[Check]()
+        self._count_readings = Schedule[tuple[_Absence, bool]]()  # with True for an absence's last
+        self._lock = threading.Lock()  # for the next two
+        self._absences: dict[str, _Absence] = {}  # each client's latest
+        self._position_count = 0
+        self._failure_counts: dict[int, int] = {}  # those that have been examined, by a delivery's hash
+
+    def start(self) -> None:
+        """Start the threads."""
+        for function in (self._run_checks, self._follow_failure_counts, self._rewinds.run):
+            self._duty.start_thread(function)
 
     def note_departure(self, key: str) -> None:
-        """Begin to watch a client, unless too many others have just left."""
-        with self._changed:
-            if len(self._checks) < MAX_CHECKS:
-                now = time.monotonic()
-                self._absences[key] = _Absence(now + CHECK_SECONDS[-1])
-                for seconds in CHECK_SECONDS:
-                    heapq.heappush(self._checks, (now + seconds, key))
-                self._changed.notify()
+        """Begin to watch a client."""
+        self.note_return(key, time.time())
+        with self._lock:
+            absence = self._absences[key] = _Absence(key)
+        if len(self._checks) < MAX_CHECKS:
+            self._checks.add(CHECK_SECONDS[0], self._read_positions(absence))
+            for seconds in CHECK_SECONDS[1:]:
+                self._checks.add(seconds, self._compare_positions(absence))
+        for seconds in CHECK_SECONDS[1:-1]:
+            self._count_readings.add(seconds, (absence, False))
+        self._count_readings.add(CHECK_SECONDS[-1] + 2 * RETURN_SECONDS, (absence, True))
 
     def note_return(self, key: str, returned_at: float) -> None:
-        """Stop watching a client, whose own acknowledgements now move its positions."""
+        """Stop comparing a client's positions, which its own acknowledgements now move."""
         if absence := self._absences.get(key):
             absence.ended_at = min(absence.ended_at, returned_at)
 
-    def run(self) -> None:
-        """Check each client when that is due. Never returns."""
+    @contextlib.contextmanager
+    def _count_failed_read(self) -> t.Iterator[None]:
+        try:
+            yield
+        except CallFailed:
+            self._duty.counters["position_unknown"] += 1
+
+    def _run_checks(self) -> None:
         while True:
-            with self._changed:
-                while not self._checks or self._checks[0][0] > time.monotonic():
-                    self._changed.wait(self._checks[0][0] - time.monotonic() if self._checks else None)
-                due_at, key = heapq.heappop(self._checks)
-                absence = self._absences.get(key)
-            processor_seconds = time.thread_time()
-            try:
-                if absence and absence.ended_at == math.inf:
-                    self._check(key, absence)
-            except (CallFailed, ValueError, LookupError, TypeError):
-                self._duty.counters["position_unknown"] += 1
-            with self._changed:
-                if key in self._absences and self._absences[key].last_check_at <= due_at:
-                    del self._absences[key]
+            check, processor_seconds = self._checks.take(), time.thread_time()
+            with self._count_failed_read():
+                if len(list(itertools.islice(check, TURN_READS))) == TURN_READS:
+                    self._checks.add(0, check)
             time.sleep(REST_FACTOR * (time.thread_time() - processor_seconds))
 
-    def _check(self, key: str, absence: _Absence) -> None:
-        if absence.positions is None:
-            with self._changed:
-                room = MAX_POSITIONS - sum(len(each.positions or ()) for each in self._absences.values())
-            absence.positions = list(itertools.islice(self._list_positions(key), room))
-            return
-        for subscription, topic, offsets in absence.positions:
-            rows, read_at = self._read_offsets(subscription, topic), time.time()
-            if moved := [row for row in rows if row["offset"] > offsets.get(row["shard_name"], 0)]:
-                time.sleep(RETURN_SECONDS)
-                if absence.ended_at < read_at:
-                    return
-                offsets.update((row["shard_name"], row["offset"]) for row in moved)
-                self._rewind(subscription, topic, [row | {"offset": row["offset"] - 1} for row in moved])
+    def _read_positions(self, absence: _Absence) -> Check:
+        has_returned = absence.ended_at < math.inf  # the broker then sends the message again by itself
+        subscriptions = [] if has_returned else self._broker.list_subscriptions(absence.key)
+        for subscription in filter(deliveries.can_rewind, subscriptions):
+            for topic in self._broker.list_topics(subscription):
+                offsets = self._broker.read(delivery := Delivery.of(subscription, topic))
+                with self._lock:
+                    if (
+                        self._position_count >= MAX_POSITIONS
+                        or self._absences.get(absence.key) is not absence
+                    ):
+                        return
+                    absence.positions[delivery] = _Position(subscription, offsets)
+                    self._position_count += 1
+                yield
+            yield
+        absence.has_all_positions = time.monotonic() - absence.began_at < CHECK_SECONDS[0] + RETURN_SECONDS
 
-    def _list_positions(self, key: str) -> t.Iterator[_Position]:
-        for subscription in filter(deliveries.is_acknowledged, self._list_subscriptions(key)):
-            for topic in self._list_topics(subscription):
-                rows = self._read_offsets(subscription, topic)
-                yield _Position(subscription, topic, {row["shard_name"]: row["offset"] for row in rows})
+    def _compare_positions(self, absence: _Absence) -> Check:
+        for delivery, (subscription, first) in list(absence.positions.items()):
+            if absence.ended_at < math.inf:
+                return
+            offsets, read_at = self._broker.read(delivery), time.time()
+            if dropped := {shard: at - 1 for shard, at in offsets.items() if at > first.get(shard, 0)}:
+                position = _Position(subscription, dropped)
+                self._checks.add(RETURN_SECONDS, self._rewind_if_absent(absence, read_at, delivery, position))
+            yield
 
-    def _rewind(self, subscription: Row, topic: str, offsets: list[Row]) -> None:
-        duty = self._duty
-        try:
-            update_cache(duty, deliveries.build_decoy(subscription, topic))
-            self._wait(
-                lambda: deliveries.has_subscriber(self._broker.get(deliveries.build_decoy_topic_path(topic)))
-            )
-            update_cache(duty, [deliveries.build_decoy_topic_deletion(topic)])
-            self._wait(lambda: not self._list_topics(subscription))
-            body = deliveries.build_offsets_body(subscription, topic, offsets)
-            self._broker.get(deliveries.COMMIT_OFFSETS_PATH, body=body)
-            duty.counters["delivered_again"] += 1
-        finally:
-            duty.retry(lambda: self._restore(subscription, topic))
+    def _rewind_if_absent(
+        self, absence: _Absence, at: float, delivery: Delivery, position: _Position
+    ) -> Check:
+        if absence.ended_at >= at and delivery not in absence.rewound:
+            absence.rewound.add(delivery)
+            self._rewinds.add(position.subscription, delivery, position.offsets)
+        yield
 
-    def _restore(self, subscription: Row, topic: str) -> None:
-        """Remove the rest of the decoy, and add the delivery entries unless the subscription has ended."""
-        updates = [
-            deliveries.build_decoy_update(subscription, Action.DELETE),
-            deliveries.build_decoy_topic_deletion(topic),
-        ]
-        for row in self._list_subscriptions(compute_key(subscription["client_id"])):
-            if row["path"] == subscription["path"]:
-                record = admin_lists.encode_subscription(row, int(time.time()))
-                updates.append(CacheUpdate(Resource.SUBSCRIPTION, record))
-        update_cache(self._duty, updates)
+    def _follow_failure_counts(self) -> None:
+        broker = Positions(self._duty)
+        while True:
+            due = [self._count_readings.take()]
+            while self._count_readings.has_due_item():
+                due.append(self._count_readings.take())
+            started_at = time.monotonic()
+            try:
+                if unsure := [absence for absence, is_last in due if absence.needs_failure_counts(is_last)]:
+                    with self._count_failed_read():
+                        self._examine_failures(unsure, broker)
+            finally:
+                self._forget([absence for absence, is_last in due if is_last])
+            if unsure:
+                seconds = METRICS_REST_FACTOR * (time.monotonic() - started_at)
+                time.sleep(min(max(RETURN_SECONDS, seconds), METRICS_SECONDS))
 
-    def _wait(self, is_done: t.Callable[[], bool]) -> None:
-        deadline = time.monotonic() + DECOY_SECONDS
-        while time.monotonic() < deadline:
-            with contextlib.suppress(CallFailed):
-                if is_done():
-                    return
-            time.sleep(0.1)
-        raise CallFailed("the broker has not processed the decoy")
+    def _forget(self, absences: list[_Absence]) -> None:
+        with self._lock:
+            for absence in absences:
+                self._position_count -= len(absence.positions)
+                if self._absences.get(absence.key) is absence:
+                    del self._absences[absence.key]
 
-    def _list_subscriptions(self, key: str) -> list[Row]:
-        rows = self._broker.stream_rows(admin_lists.build_list_path("subscribe", get_id_part(key)))
-        return [
-            row
-            for row in rows
-            if compute_key(row["client_id"]) == key and row["tenant"] != deliveries.DECOY_TENANT
-        ]
+    def _examine_failures(self, absences: list[_Absence], broker: Positions) -> None:
+        counts = deliveries.count_failures(
+            broker.admin.stream_chunks(str(PROFILE.metrics_path), METRICS_SECONDS)
+        )
+        by_key = collections.defaultdict(list)
+        for absence in sorted(absences, key=lambda each: each.began_at):
+            by_key[absence.key].append(absence)
+        for delivery, count in counts.items():
+            key = compute_key(delivery.client_id)
+            if key in self._absences and key not in by_key:  # that client's turn comes later
+                continue
+            is_new = count > self._failure_counts.get(hash(delivery), 0)
+            self._failure_counts[hash(delivery)] = count
+            if is_new and key in by_key and not any(delivery in each.rewound for each in by_key[key]):
+                with self._count_failed_read():
+                    self._rewind_after_failure(by_key[key][0], delivery, broker)
 
-    def _list_topics(self, subscription: Row) -> list[str]:
-        return deliveries.decode_entry_topics(self._broker.get(deliveries.build_entries_path(subscription)))
-
-    def _read_offsets(self, subscription: Row, topic: str) -> list[Row]:
-        body = deliveries.build_offsets_body(subscription, topic)
-        return list(self._broker.stream_rows(deliveries.READ_OFFSETS_PATH, body))
+    def _rewind_after_failure(self, absence: _Absence, delivery: Delivery, broker: Positions) -> None:
+        first = absence.positions[delivery].offsets if delivery in absence.positions else None
+        offsets = choose_offsets_after_failure(broker.read(delivery), first)
+        for subscription in filter(deliveries.can_rewind, broker.list_subscriptions(absence.key)):
+            if offsets and Delivery.of(subscription, delivery.topic) == delivery:
+                absence.rewound.add(delivery)
+                self._rewinds.add(subscription, delivery, offsets)

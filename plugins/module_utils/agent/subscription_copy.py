@@ -11,9 +11,7 @@ import pathlib
 import time
 import typing as t
 
-from ..server.admin_lists import Row, build_subscription_row
-
-_FIELDS = build_subscription_row("", "", "", 0).keys()
+from ..server.admin_lists import Row, is_subscription
 
 
 class SubscriptionCopy:
@@ -25,11 +23,11 @@ class SubscriptionCopy:
     def read_time_ms(self) -> int | None:
         """Return when the listing began, or None if there is no copy."""
         header = next(self._read_lines(), None)
-        return header if isinstance(header, int) else None
+        return header if isinstance(header, int) and 0 < header < 2**63 else None
 
     def read_rows(self) -> t.Iterator[Row]:
         """Yield the subscriptions."""
-        return (each for each in self._read_lines() if isinstance(each, dict) and each.keys() >= _FIELDS)
+        return filter(is_subscription, self._read_lines())
 
     def write(self, rows: t.Iterable[Row]) -> None:
         """Replace the copy, unless the rows end with an error."""
@@ -38,10 +36,14 @@ class SubscriptionCopy:
             with draft.open("w") as file:
                 file.write(f"{time.time_ns() // 10**6}\n")
                 file.writelines(f"{json.dumps(row)}\n" for row in rows)
+                file.flush()
+                os.fsync(file.fileno())  # a power loss could otherwise leave an empty copy
             os.replace(draft, self._path)
         finally:
             draft.unlink(missing_ok=True)
 
-    def _read_lines(self) -> t.Iterator[object]:
-        with contextlib.suppress(OSError, ValueError), self._path.open("rb") as file:
-            yield from map(json.loads, file)
+    def _read_lines(self) -> t.Iterator[t.Any]:
+        with contextlib.suppress(OSError), self._path.open("rb") as file:
+            for line in file:
+                with contextlib.suppress(ValueError, RecursionError):
+                    yield json.loads(line)

@@ -8,6 +8,7 @@ The API needs no login from the broker's own pod.
 from __future__ import annotations
 
 import codecs
+import itertools
 import json
 import re
 import struct
@@ -34,10 +35,13 @@ def build_list_path(kind: str, client_id_part: str = "") -> str:
 
 
 def split_rows(chunks: t.Iterable[bytes]) -> t.Iterator[Row]:
-    """Yield the rows of a reply as they arrive, and raise MalformedReply unless the list is complete."""
+    """Yield the rows of a reply as they arrive, and raise MalformedReply unless the list is complete.
+
+    A row of over MAX_ROW_CHARACTERS is left out. One client's last will or properties can be that long.
+    """
     text, has_started, has_ended = "", False, False
-    decode_row = json.JSONDecoder().raw_decode
-    for chunk in codecs.iterdecode(chunks, "utf-8"):
+    decode_row, texts = json.JSONDecoder().raw_decode, codecs.iterdecode(chunks, "utf-8")
+    for chunk in texts:
         text, position = text + chunk, 0
         if not has_started and (start := _START.match(text)):
             has_started, position = True, start.end()
@@ -48,14 +52,32 @@ def split_rows(chunks: t.Iterable[bytes]) -> t.Iterator[Row]:
                 break
             try:
                 row, position = decode_row(text, position)
-            except ValueError:  # the rest of the row is in a later chunk
-                break
-            yield row
+            except (ValueError, RecursionError):  # the rest of the row is in a later chunk
+                if len(text) - position <= MAX_ROW_CHARACTERS:
+                    break
+                text, position = _skip_row(itertools.chain([text[position:]], texts)), 0
+            else:
+                yield row
         text = text[position:]
         if len(text) > MAX_ROW_CHARACTERS:
             break
     if not has_ended or len(text) > MAX_ROW_CHARACTERS:
         raise MalformedReply(f"The broker's reply is not a complete list: {text[:200]}")
+
+
+def _skip_row(texts: t.Iterator[str]) -> str:
+    """Read to the end of the first JSON object, and return the rest of the last piece of text."""
+    depth, is_in_string, escape = 0, False, ""
+    for text in texts:
+        # Without the escaped characters, every quote starts or ends a string. Positions stay the same.
+        plain = (escape + text).replace("\\\\", "..").replace('\\"', "..")[len(escape) :]
+        escape = "\\" * plain.endswith("\\")
+        for mark in re.finditer('["{}]', plain):
+            is_in_string ^= mark[0] == '"'
+            depth += 0 if is_in_string else {"{": 1, "}": -1}.get(mark[0], 0)
+            if not depth:
+                return text[mark.end() :]
+    return ""
 
 
 def encode_session(session: Row, connection_id: int | None) -> bytes:
@@ -98,6 +120,14 @@ def encode_subscription(row: Row, created_at: int) -> bytes:
             *(encode_string(text) for pair in properties["user_properties"] for text in pair),
         ]
     return b"".join(fields) + struct.pack("<Q", created_at)
+
+
+def is_subscription(row: t.Any) -> bool:
+    """Return whether a value is a row for which the server accepts a record."""
+    try:
+        return bool(encode_subscription(row, 0) and row["client_id"] and row["path"])
+    except (ValueError, LookupError, TypeError, AttributeError, RecursionError, struct.error):
+        return False
 
 
 def build_subscription_row(tenant: str, client_id: str, topic_filter: str, broker_id: int) -> Row:

@@ -1,10 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The events that a broker writes to ``$SYS/events``, and the requests that read them. Pure.
-
-The admin API starts at the requested offset only if a topic has its shard's name. Each shard therefore gets
-such a topic in the broker's memory, in a tenant that has no users.
-"""
+"""The events that a broker writes to ``$SYS/events``. Pure."""
 
 from __future__ import annotations
 
@@ -14,14 +10,9 @@ import typing as t
 
 from . import admin_lists
 from .admin_lists import Row
-from .cache_updates import CacheUpdate, Resource
-from .mqtt_records import TENANT, Topic, encode_topic
+from .mqtt_records import TENANT
 
-READ_PATH = "/api/cluster/message/read"
-MAX_ROWS = 100  # of one reply
-END = 2**63  # an offset after the end reads the last event
 CONNECTED, SUBSCRIBED, UNSUBSCRIBED = "connected", "subscribed", "unsubscribed"
-_READER_TENANT = "placement-center-agent"
 
 
 class Event(t.NamedTuple):
@@ -34,36 +25,33 @@ class Event(t.NamedTuple):
     subscription: Row | None = None  # of the kind SUBSCRIBED
 
 
-def build_reader_topic(shard_name: str) -> CacheUpdate:
-    """Return the update that makes a shard readable."""
-    topic = Topic(shard_name, _READER_TENANT, shard_name, False, 0, frozenset({shard_name}))
-    return CacheUpdate(Resource.TOPIC, encode_topic(topic))
-
-
-def build_read_body(shard_name: str, offset: int) -> bytes:
-    """Return the request for the events from an offset on."""
-    return json.dumps({"tenant": _READER_TENANT, "topic": shard_name, "offset": offset}).encode()
-
-
-def decode_event(row: Row) -> Event | None:
-    """Decode a row of a reply. None means another kind of event, or a message that is no event."""
-    with contextlib.suppress(ValueError, LookupError, TypeError, AttributeError, RecursionError):
-        envelope = json.loads(row["content"])
+def decode_event(payload: bytes) -> Event | None:
+    """Decode a message of the server. None means another kind of event, or an unknown format."""
+    with contextlib.suppress(ValueError, LookupError, TypeError, OverflowError, RecursionError):
+        envelope = json.loads(payload)
         value = envelope["value"]
-        time_ms, client_id = int(value["ts"]), str(value["clientid"])
+        time_ms, client_id = int(value["ts"]), _check_text(value["clientid"])
+        if not 0 <= time_ms < 2**63:
+            return None
         if "connected_at" in value:
-            return Event(time_ms, CONNECTED, client_id, str(value["ipaddress"]))
-        topic_filter = str(value["topic"])
+            return Event(time_ms, CONNECTED, client_id, _check_text(value["ipaddress"]))
+        topic_filter = _check_text(value["topic"])
         if "subopts" not in value:
             return Event(time_ms, UNSUBSCRIBED, client_id, topic_filter)
         options = value["subopts"]
         subscription = admin_lists.build_subscription_row(
-            TENANT, client_id, topic_filter, int(envelope["node_id"])
+            TENANT, client_id, topic_filter, envelope["node_id"]
         ) | {
             "qos": admin_lists.QOS_LEVELS[options["qos"]],
             "no_local": options["nl"],
             "preserve_retain": options["rh"],  # the server swaps these two
             "retain_handling": admin_lists.RETAIN_HANDLINGS[options["rap"]],
         }
-        return Event(time_ms, SUBSCRIBED, client_id, topic_filter, subscription)
+        if admin_lists.is_subscription(subscription):
+            return Event(time_ms, SUBSCRIBED, client_id, topic_filter, subscription)
     return None
+
+
+def _check_text(value: object) -> str:
+    """Return a string that can be encoded, or raise ValueError."""
+    return str(value).encode().decode()

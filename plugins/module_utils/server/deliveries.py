@@ -9,6 +9,7 @@ tenant without users. With the decoy, the broker removes the delivery entries of
 
 from __future__ import annotations
 
+import collections
 import json
 import typing as t
 from urllib.parse import urlencode
@@ -19,11 +20,54 @@ from .mqtt_records import Topic, encode_topic
 
 READ_OFFSETS_PATH, COMMIT_OFFSETS_PATH = "/api/cluster/offset/group", "/api/cluster/offset/commit"
 DECOY_TENANT = "placement-center-agent/placement-center-decoy"
+_MAX_PATH_CHARACTERS = 60_000  # the admin API rejects a request whose path has 64 KiB
+_FAILURES_START = 'subscribe_topic_messages_sent_total{tenant="'
+_FAILURES_SEPARATORS = ('",client_id="', '",path="', '",topic_name="')
+_FAILURES_END = b'",status="failed"} '
 
 
-def is_acknowledged(subscription: Row) -> bool:
-    """Return whether the broker waits for acknowledgements, and then drops a message that gets none."""
-    return subscription["qos"] != QOS_LEVELS[0] and not subscription["path"].startswith("$share")
+class Delivery(t.NamedTuple):
+    """One topic of a subscription."""
+
+    tenant: str
+    client_id: str
+    topic_filter: str
+    topic: str
+
+    @classmethod
+    def of(cls, subscription: Row, topic: str) -> Delivery:
+        """Return a listed subscription's delivery."""
+        return cls(subscription["tenant"], subscription["client_id"], subscription["path"], topic)
+
+
+def can_rewind(subscription: Row) -> bool:
+    """Return whether the broker drops a message without an acknowledgement, and a decoy can bring it back."""
+    is_acknowledged = subscription["qos"] != QOS_LEVELS[0] and not subscription["path"].startswith("$share")
+    return is_acknowledged and len(build_entries_path(subscription)) < _MAX_PATH_CHARACTERS
+
+
+def count_failures(metrics: t.Iterable[bytes]) -> collections.Counter[Delivery]:
+    """Return how often each delivery has failed, from the chunks of the broker's metrics.
+
+    The server escapes nothing in a label, so a client can add lines. In a sum, none hides a real one.
+    """
+    counts, rest = collections.Counter[Delivery](), b""
+    for chunk in metrics:
+        text, _newline, rest = (rest + chunk).rpartition(b"\n")
+        for line in text.split(b"\n") if _FAILURES_END in text else ():
+            head, _end, count = line.rpartition(_FAILURES_END)
+            if count.isdigit() and len(count) <= 20 and (delivery := _parse_labels(head)):
+                counts[delivery] += int(count)
+    return counts
+
+
+def _parse_labels(head: bytes) -> Delivery | None:
+    start, _found, text = head.decode("utf-8", "replace").partition(_FAILURES_START)
+    labels = []
+    for separator in _FAILURES_SEPARATORS:
+        label, _found, text = text.partition(separator)
+        labels.append(label)
+    return Delivery._make([*labels, text]) if text and not start else None
 
 
 def build_entries_path(subscription: Row) -> str:
@@ -38,10 +82,14 @@ def decode_entry_topics(reply: bytes) -> list[str]:
     return list(details["data"]["sub_data"]["push_subscribe"])
 
 
-def build_offsets_body(subscription: Row, topic: str, offsets: t.Sequence[Row] = ()) -> bytes:
-    """Return the request that reads a position, or that stores these offsets."""
-    group = f"directly_sub_{subscription['client_id']}_{subscription['path']}_{topic}"
-    return json.dumps({"tenant": subscription["tenant"], "group_name": group, "offsets": offsets}).encode()
+def build_offsets_body(delivery: Delivery, offsets: t.Mapping[str, int] | None = None) -> bytes:
+    """Return the request that reads a position, or that stores these offsets by shard."""
+    group = f"directly_sub_{delivery.client_id}_{delivery.topic_filter}_{delivery.topic}"
+    rows = [
+        {"shard_name": shard, "topic_name": delivery.topic, "partition": 0, "offset": offset}
+        for shard, offset in (offsets or {}).items()
+    ]
+    return json.dumps({"tenant": delivery.tenant, "group_name": group, "offsets": rows}).encode()
 
 
 def build_decoy(subscription: Row, topic: str) -> list[CacheUpdate]:
@@ -63,7 +111,8 @@ def build_decoy_topic_path(topic: str) -> str:
 
 def has_subscriber(topic_details: bytes) -> bool:
     """Return whether the broker has matched a subscription with the topic."""
-    return bool(json.loads(topic_details)["data"]["sub_list"])
+    details = json.loads(topic_details)["data"]  # empty if the broker does not know the topic
+    return bool(details and details["sub_list"])
 
 
 def build_decoy_topic_deletion(topic: str) -> CacheUpdate:

@@ -12,13 +12,14 @@ change has no precondition, so the duty checks again, and undoes it if the clien
 from __future__ import annotations
 
 import contextlib
+import math
 import time
 import typing as t
 
 from ...server import admin_lists, duties
 from ...server.admin_lists import MAX_SAMPLE_ROWS, Row
 from ...server.cache_updates import Action, CacheUpdate, Resource
-from ...server.client_events import CONNECTED
+from ...server.client_events import CONNECTED, Event
 from ...server.mqtt_records import TENANT, build_request, decode_session_connection
 from ..broker_cache import update_cache
 from ..broker_records import decode_readable, find_leader
@@ -29,7 +30,7 @@ from ..leaders import DATA
 from ..new_connections import NewConnections
 from ..redelivery import Redelivery
 from ..rules import crashed_sessions as rules
-from ..tcp_peers import encode_peer, list_peers
+from ..tcp_peers import Peers, encode_peer
 
 EVENTS_SECONDS, IDLE_SECONDS = 0.5, 0.9  # an endpoint keeps its connection for a second
 RECHECK_SECONDS = 1.0  # by then a member has sent the session of a connection that ended at once
@@ -37,7 +38,6 @@ WATCH_SECONDS = 30  # how long after a change the event of the client's return c
 ROUND_SECONDS = 0.3
 MAX_SINGLE_LOOKUPS = 100  # for more sessions, one list from raft is faster
 LIST_SECONDS, RAFT_RETRY_SECONDS = 60, 10
-EARLY_EVENTS = 500  # clients can connect before this duty's first check
 REST_FACTOR = 100  # the pause after reading the sockets, relative to the processor time used
 
 
@@ -45,6 +45,7 @@ class CrashedSessions(Duty):
     """The broker's events give each client's address, and the kernel shows when that connection ends."""
 
     name = duties.CRASHED_SESSIONS
+    is_required = False  # it has no work before clients connect, and a closed broker would serve none of them
 
     def __init__(self, pod: Pod) -> None:
         super().__init__(pod)
@@ -52,7 +53,7 @@ class CrashedSessions(Duty):
         self._started_at = int(time.time())
         self._events: EventReader | None = None
         self._events_due_at = 0.0
-        self._redelivery = Redelivery(self)
+        self._redelivery, self._peers = Redelivery(self), Peers()
         self._new_connections = NewConnections(self, self._started_at)
         # All of these have keys of ``rules.compute_key``.
         self._working: dict[str, bytes] = {}  # the address of a client's latest connection
@@ -65,11 +66,13 @@ class CrashedSessions(Duty):
         if self._events is None:
             if not self.pod.admitted.wait(1):
                 return 0
-            self._events = EventReader(self, EARLY_EVENTS)
-            self.start_thread(self._redelivery.run)
+            events = EventReader(self)  # clients can connect before this duty's first check
+            self._note_events(events.read_earlier(self._started_at * 1000, math.inf))
+            self._events = events
+            self._redelivery.start()
             self.start_thread(self._new_connections.run)
         if time.monotonic() >= self._events_due_at:
-            self._read_events(self._events)
+            self._note_events(self._events.read())
         self._note_stored_connections()
         if not (self._working or self._broken or self._due_at):
             return IDLE_SECONDS
@@ -78,9 +81,9 @@ class CrashedSessions(Duty):
         seconds = min(max(REST_FACTOR * (time.thread_time() - processor_seconds), 0.25), 1)
         return 0.05 if self._correct_due_sessions() else seconds
 
-    def _read_events(self, events: EventReader) -> None:
+    def _note_events(self, events: t.Iterable[Event]) -> None:
         times: dict[str, int] = {}
-        for event in events.read():
+        for event in events:
             key = rules.compute_key(event.client_id)
             if event.kind == CONNECTED and event.time_ms >= times.get(key, self._started_at * 1000):
                 times[key], self._working[key] = event.time_ms, encode_peer(event.subject)
@@ -102,7 +105,7 @@ class CrashedSessions(Duty):
                     self._due_at.setdefault(key, 0)
 
     def _watch_sockets(self) -> None:
-        peers = list_peers()
+        peers = self._peers.read()
         self._unseen = {
             key
             for key in self._unseen
@@ -129,7 +132,11 @@ class CrashedSessions(Duty):
         for key in reversed(due):  # the latest crash must not wait behind many earlier ones
             if key in self._due_at and time.monotonic() < deadline:
                 looked_up.append(key)
-                unlisted += [] if self._correct_from_lists(key) else [key]
+                try:
+                    is_listed = self._correct_from_lists(key)
+                except CallFailed:  # others' long IDs can make a list too slow, and a member can store wills
+                    is_listed = False
+                unlisted += [] if is_listed else [key]
         if unlisted:
             try:
                 self._correct_from_raft(unlisted)
@@ -155,10 +162,7 @@ class CrashedSessions(Duty):
         if not is_complete:
             return False
         # The broker has closed the connection, but takes the session offline only on a member's request.
-        try:
-            sessions, is_complete = self._list("session", key)
-        except CallFailed:  # this list has the last wills, which an older cluster stores on a member
-            return False
+        sessions, is_complete = self._list("session", key)
         for session in sessions:
             if all(session["connection_id"] != row["connection_id"] for row in filter(rules.is_open, rows)):
                 self._set_connection(key, session, None)

@@ -26,7 +26,13 @@ from ..client_events import EventReader
 from ..duty import Duty, Pod
 from ..grpc import LIST_TIMEOUT_SECONDS, CallFailed, Endpoint
 from ..leaders import DATA, METADATA
-from ..rules.subscriptions import MAX_RECORD_BYTES, LateChanges, PersistentSessions, compute_key
+from ..rules.subscriptions import (
+    MAX_RECORD_BYTES,
+    LateChanges,
+    PersistentSessions,
+    compute_key,
+    compute_raft_key,
+)
 from ..subscription_copy import SubscriptionCopy
 
 PROBE = "placement-center-agent"  # the client ID and the filter of the test subscription
@@ -35,7 +41,8 @@ UNREACHABLE = (
 )
 ECHO_SECONDS = 0.3  # a member sends a write to the broker after storing it
 POLL_SECONDS = 0.9  # an endpoint keeps its connection for a second
-LATE_EVENTS = 500
+MAX_REST_SECONDS = 60
+LATE_EVENTS_MS = 2000 * MAX_REST_SECONDS  # the copy has every change that is this much older than the stop
 MAX_WRITES_PER_ROUND = 50  # so that the broker's list is still current at the last write
 REST_FACTOR = 40  # the pause after a comparison, relative to the processor time that it took
 
@@ -44,6 +51,7 @@ class Subscriptions(Duty):
     """Admits clients when the members reach the broker, and when the broker has the stored subscriptions."""
 
     name = duties.SUBSCRIPTIONS
+    is_required = False  # messages stay stored, so a subscription that is loaded late misses none
 
     def __init__(self, pod: Pod, reach_seconds: float = 40, load_seconds: float = 20) -> None:
         """Admit clients after these times even if the members or the broker are not done."""
@@ -55,7 +63,7 @@ class Subscriptions(Duty):
         self._may_load, self._is_loaded = threading.Event(), threading.Event()
         self._loaded_keys: set[int] = set()
         self._sending_since: float | None = None
-        self._is_reached = False
+        self._is_reached = self._has_load_failed = False
         self._compared_index: int | None = None
 
     def admit(self) -> None:
@@ -67,7 +75,7 @@ class Subscriptions(Duty):
             self.waiting_for = ""
             self._may_load.set()
         # The server matches each subscription against every topic. Clients get in if that takes long.
-        while not self._is_loaded.wait(0.1):
+        while not (self._is_loaded.wait(0.1) or self._has_load_failed):
             if self._sending_since and time.monotonic() - self._sending_since > self._load_seconds:
                 return
             if self.waiting_for or self._sending_since:
@@ -77,7 +85,11 @@ class Subscriptions(Duty):
         if not self._may_load.wait(1):
             return 0
         if not self._is_loaded.is_set():
-            self.retry(self._load)
+            try:
+                self.retry(self._load)
+            except Exception:
+                self._has_load_failed = True
+                raise
             self._loaded_keys.clear()
             self._is_loaded.set()
         if not self._is_reached:
@@ -138,7 +150,7 @@ class Subscriptions(Duty):
         """Yield the stored subscriptions, and then those that the broker had in addition when it stopped."""
         copied_at_ms = self._copy.read_time_ms()
         missing = set(map(compute_key, self._copy.read_rows()))
-        changes = LateChanges(self._read_late_events() if copied_at_ms else (), copied_at_ms or 0)
+        changes = LateChanges(self._read_late_events(copied_at_ms) if copied_at_ms else (), copied_at_ms or 0)
         missing.update(compute_key(row) for row, _time in changes.apply(()))
         for subscription in self._list_stored(find_leader(self, METADATA)):
             missing.discard(compute_key(subscription))
@@ -147,10 +159,10 @@ class Subscriptions(Duty):
             if compute_key(row) in missing:
                 yield decode_subscription(encode_subscription(row, existed_at))
 
-    def _read_late_events(self) -> t.Iterator[Event]:
+    def _read_late_events(self, since_ms: int) -> t.Iterator[Event]:
         """Yield no more events after an error, because the clients must not wait for the events' shard."""
         try:
-            yield from EventReader(self, LATE_EVENTS).read()
+            yield from EventReader(self).read_earlier(since_ms, LATE_EVENTS_MS)
         except CallFailed as error:
             self.log(f"cannot read the clients' last events: {error}")
 
@@ -169,21 +181,21 @@ class Subscriptions(Duty):
         time.sleep(ECHO_SECONDS)
         processor_seconds = time.thread_time()
         missing = self._copy_active()
-        missing.difference_update(map(compute_key, self._list_stored(leader)))
+        missing.difference_update(map(compute_raft_key, self._list_stored(leader)))
         seconds = REST_FACTOR * (time.thread_time() - processor_seconds)
         if missing and self._store(leader, missing):
             return 0
         self._compared_index = view.applied
-        return min(max(seconds, 0.5), 60)
+        return min(max(seconds, 0.5), MAX_REST_SECONDS)
 
     def _copy_active(self) -> set[int]:
-        """Copy the broker's subscriptions to the volume, and return their keys."""
+        """Copy the broker's subscriptions to the volume, and return their raft keys."""
         keys: set[int] = set()
 
         def list_rows() -> t.Iterator[Row]:
             for row in self._list_active():
                 if row["client_id"] != PROBE:
-                    keys.add(compute_key(row))
+                    keys.add(compute_raft_key(row))
                     yield row
 
         rows = list_rows()
@@ -192,13 +204,13 @@ class Subscriptions(Duty):
             self.set_problem("")
         except OSError as error:
             self.set_problem(f"cannot copy the subscriptions to the volume: {error}")
-            keys.update(map(compute_key, rows))
+            keys.update(map(compute_raft_key, rows))
         return keys
 
     def _store(self, leader: Endpoint, keys: set[int]) -> bool:
-        """Store some of these subscriptions that the broker still has. Return whether there were any."""
+        """Store some of the broker's subscriptions with these raft keys. Return whether there were any."""
         time.sleep(ECHO_SECONDS)
-        active = (row for row in self._list_active() if compute_key(row) in keys)
+        active = (row for row in self._list_active() if compute_raft_key(row) in keys)
         rows, now = list(itertools.islice(active, MAX_WRITES_PER_ROUND)), int(time.time())
         # Each write adds delivery entries. A deletion in no tenant removes the old entries and nothing else.
         update_cache(

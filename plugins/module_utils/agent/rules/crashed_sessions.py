@@ -51,3 +51,14 @@ def choose_connection(rows: t.Sequence[Row], latest: Row, is_responsive: bool) -
         is_responsive or newest is not latest or newest["network_connection"]["connection_type"] == "QUIC"
     )
     return int(newest["connection_id"]) if is_working else None
+
+
+def choose_offsets_after_failure(
+    current: t.Mapping[str, int], at_departure: t.Mapping[str, int] | None
+) -> dict[str, int]:
+    """Return the position before a failed delivery, by shard. The client may have got messages since.
+
+    :param at_departure: the position soon after the client had left; None if it was not read.
+    """
+    earlier = current if at_departure is None else at_departure
+    return {shard: max(0, min(offset - 1, earlier.get(shard, 0))) for shard, offset in current.items()}

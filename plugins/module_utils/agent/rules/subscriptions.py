@@ -14,10 +14,22 @@ MAX_RECORD_BYTES = 1 << 20
 
 
 def compute_key(subscription: Row | Subscription) -> int:
-    """Return what identifies a subscription in raft, which ignores the tenant."""
+    """Return what identifies a subscription. The server's deliveries ignore the tenant."""
+    return hash(_get_names(subscription))
+
+
+def compute_raft_key(subscription: Row | Subscription) -> int:
+    """Return where raft stores a subscription. Client ``a/b`` with ``c`` and ``a`` with ``b/c`` share a key.
+
+    Raft keeps only one of those, so the other is only in the copy on the broker's volume.
+    """
+    return hash("/".join(_get_names(subscription)))
+
+
+def _get_names(subscription: Row | Subscription) -> tuple[str, str]:
     if isinstance(subscription, Subscription):
-        return hash((subscription.client_id, subscription.topic_filter))
-    return hash((subscription["client_id"], subscription["path"]))
+        return subscription.client_id, subscription.topic_filter
+    return subscription["client_id"], subscription["path"]
 
 
 class PersistentSessions:
@@ -39,15 +51,11 @@ class LateChanges:
     """What clients have changed since the copy of the broker's subscriptions was made."""
 
     def __init__(self, events: t.Iterable[Event], copied_at_ms: int) -> None:
+        """Take the events since the copy, the latest first."""
         self._copied_at_ms = copied_at_ms
-        late = (
-            each
-            for each in events
-            if each.kind in (SUBSCRIBED, UNSUBSCRIBED) and each.time_ms >= copied_at_ms
-        )
-        self._last_events = {
-            hash((each.client_id, each.subject)): each for each in sorted(late, key=lambda each: each.time_ms)
-        }
+        late = [each for each in events if each.kind in (SUBSCRIBED, UNSUBSCRIBED)]
+        late.sort(key=lambda each: each.time_ms, reverse=True)
+        self._last_events = {hash((each.client_id, each.subject)): each for each in reversed(late)}
 
     def apply(self, copy: t.Iterable[Row]) -> t.Iterator[tuple[Row, int]]:
         """Yield the broker's subscriptions at its stop, each with a time at which it existed."""

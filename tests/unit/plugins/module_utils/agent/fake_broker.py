@@ -20,6 +20,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.c
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.protocol import encode_frame
 
 from .agent_process import create_duty
+from .fake_engine import FakeEngine
 from .fake_members import TRAILER, build_stream
 
 EMPTY = encode_frame(b"") + TRAILER
@@ -48,7 +49,8 @@ class FakeBroker:
         self.topics = list(internal_topics.CREATED_AT_START)
         self.stored_sessions, self.stored_subscriptions = [], {}  # records
         self.subscriptions, self.sessions, self.connections = {}, {}, []  # the rows of its memory
-        self.events, self.updates = [], []
+        self.engine, self.updates = FakeEngine(), []
+        self.events = self.engine.messages
         self.is_reachable = True
         self.after_update = lambda: None
         server.replies |= {
@@ -60,7 +62,7 @@ class FakeBroker:
                 *(_read_fields(body)[n].decode() for n in (1, 2))
             ),
             "UpdateCache": self._update,
-            "read": self._read_events,
+            "list": self._list_shard,
             "subscribe/list": lambda query: build_list(_filter(self.subscriptions.values(), query)),
             "session/list": lambda query: build_list(_filter(self.sessions.values(), query)[:100]),
             "client/list": lambda query: build_list(
@@ -72,7 +74,7 @@ class FakeBroker:
     def create(self, kind, **options):
         duty = create_duty(kind, self.folder, self.server.server_port, options)
         config = self.folder / "config.toml"
-        config.write_text(f"broker_id = 101\n{config.read_text()}")
+        config.write_text(f"broker_id = 101\n{config.read_text()}{self.engine.format_config()}")
         return duty
 
     def list_updates(self, resource, action=None):
@@ -82,9 +84,9 @@ class FakeBroker:
             if each.resource == resource and action in (None, each.action)
         ]
 
-    def add_event(self, client_id, **fields):
+    def add_event(self, client_id, is_will=False, **fields):
         value = {"ts": time.time_ns() // 10**6, "clientid": client_id, **fields}
-        self.events.append(json.dumps({"node_id": 101, "value": value}))
+        self.events.append((json.dumps({"node_id": 101, "value": value}).encode(), is_will))
 
     def subscribe(self, client_id, topic_filter):
         row = self.subscriptions[client_id, topic_filter] = build_row(client_id, topic_filter)
@@ -124,10 +126,9 @@ class FakeBroker:
         self.after_update()
         return EMPTY
 
-    def _read_events(self, body):
-        start = min(json.loads(body)["offset"], max(0, len(self.events) - 1))
-        rows = [{"offset": offset, "content": each} for offset, each in enumerate(self.events)]
-        return build_list(rows[start : start + 100])
+    def _list_shard(self, body):
+        offsets = {"start_offset": 0, "end_offset": max(0, len(self.events) - 1)}
+        return build_list([{"shard_info": json.loads(body) | {"offset": offsets}}])
 
 
 def _find_connection(session):

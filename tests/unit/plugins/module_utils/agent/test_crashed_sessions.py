@@ -3,11 +3,13 @@
 """The duty that takes sessions offline, with real sockets and a broker that keeps their sessions online."""
 
 import contextlib
+import errno
 import socket
 import struct
 import time
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.agent import tcp_peers
 from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.duties import crashed_sessions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import admin_lists
 
@@ -77,7 +79,7 @@ def test_only_sessions_whose_connection_has_ended_go_offline_whatever_their_ids(
     names = ["'\"ü &limit=1#%00\n", "a" + "ü" * 30000, "1"]  # the broker's sample for the last omits it
     clients = [fleet.connect(name) for name in names]
     fleet.connect("b" + "ü" * 30000)
-    fleet.events += ["no event", "[]", '{"value": {"ts": 1}}']
+    fleet.events += [(each, False) for each in (b"no event", b"[]", b'{"value": {"ts": 1}}')]
     assert fleet.list_offline() == []
     requests = len(fleet.server.requests)
     assert fleet.list_offline() == []
@@ -142,8 +144,60 @@ def test_a_connection_that_ended_before_it_was_accepted_does_not_keep_the_sessio
 def test_a_silent_client_is_offline_until_it_acknowledges_packets_again(fleet, monkeypatch):
     fleet.connect("device")
     fleet.list_offline()
-    silent = dict.fromkeys(crashed_sessions.list_peers(), False)
+    silent = dict.fromkeys(tcp_peers.Peers().read(), False)
     with monkeypatch.context() as patch:
-        patch.setattr(crashed_sessions, "list_peers", lambda: silent)
+        patch.setattr(tcp_peers.Peers, "read", lambda _self: silent)
         assert fleet.list_offline() == ["device"]
     assert fleet.list_offline() == []
+
+
+def test_a_thousand_forged_events_take_no_session_offline_and_hide_no_crash(fleet):
+    connected, crashing, forger = map(fleet.connect, ["connected", "crashing", "forger"])
+    fleet.list_offline()
+    address = f"{HOST}:{forger.getsockname()[1]}"
+    for client_id in ["connected", "crashing", "\ud800", "\ud800" * 300] * 250:
+        fleet.add_event(client_id, is_will=True, ts=2 * 10**12, connected_at=1, ipaddress=address)
+    assert fleet.list_offline() == []
+    crashing.close()
+    assert fleet.list_offline() == ["crashing"]
+    forger.close()
+    assert fleet.list_offline() == ["crashing", "forger"] and connected
+
+
+def test_a_client_whose_list_fails_goes_offline_and_blocks_no_other(fleet):
+    clients = [fleet.connect(name) for name in ("first", "unlisted")]
+    fleet.list_offline()
+    list_clients = fleet.server.replies["client/list"]
+    fleet.server.replies["client/list"] = lambda query: b"" if "unlisted" in query else list_clients(query)
+    for client in clients:
+        client.close()
+    assert fleet.list_offline() == ["first", "unlisted"]
+
+
+@pytest.mark.parametrize("code", [errno.EACCES, errno.EPROTONOSUPPORT], ids=["SELinux", "gVisor"])
+def test_a_crash_is_noticed_where_the_diagnostics_socket_is_denied(fleet, monkeypatch, code):
+    denials = []
+
+    class Confined(socket.socket):
+        def __init__(self, family=-1, *arguments, **keywords):
+            if family == socket.AF_NETLINK:
+                denials.append(family)
+                raise OSError(code, "denied")
+            super().__init__(family, *arguments, **keywords)
+
+    monkeypatch.setattr(socket, "socket", Confined)
+    _connected, crashing = map(fleet.connect, ["connected", "crashing"])
+    assert fleet.list_offline() == []
+    crashing.close()
+    assert fleet.list_offline() == ["crashing"] and len(denials) == 1
+
+
+def test_the_table_of_sockets_shows_which_peers_are_silent():
+    rows = [
+        b"  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode",
+        b"   0: 0100007F:075B 0200007F:C350 01 00000000:00000000 00:00000000 00000002  1000        0 1",
+        b"   1: 0100007F:075B 0300007F:C350 01 00000010:00000000 01:00000040 0000000A  1000        0 2",
+        b"   2: 0100007F:075B 0400007F:C350 08 00000000:00000000 00:00000000 00000000  1000        0 3",
+    ]
+    working, silent = map(tcp_peers.encode_peer, ["127.0.0.2:50000", "127.0.0.3:50000"])
+    assert tcp_peers.parse_table(rows) == {working: True, silent: False}

@@ -15,6 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.m
     decode_subscription,
 )
 
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.broker_records import NO, YES, encode_bincode
 
 from .fake_broker import FakeBroker
@@ -150,3 +151,58 @@ def test_a_damaged_copy_does_not_keep_the_stored_subscriptions_from_loading(brok
     (tmp_path / "placement-center-subscriptions").write_bytes(text)
     broker.subscribe("client", "stored")
     assert restart(broker) == ["stored"]
+
+
+def test_a_damaged_line_of_the_copy_costs_only_its_own_subscription(broker, tmp_path):
+    for topic_filter in ("first", "last"):
+        broker.subscribe("client", topic_filter)
+    start(broker)
+    copy = tmp_path / "placement-center-subscriptions"
+    time_line, first, last = copy.read_text().splitlines()
+    damaged = [first[:20], first.replace("101", "-1").replace("first", "odd"), "[" * 9999]
+    copy.write_text("\n".join([time_line, first, *damaged, last]))
+    broker.stored_subscriptions.clear()
+    broker.events.clear()
+    assert restart(broker) == ["first", "last"]
+
+
+@pytest.mark.parametrize("padding", [0, 100_000])
+def test_a_thousand_forged_events_add_remove_and_hide_no_subscription(broker, padding):
+    for topic_filter in ("kept", "ended"):
+        broker.subscribe("client", topic_filter)
+    start(broker)
+    broker.subscribe("client", "newest")
+    broker.unsubscribe("client", "ended")
+    options = {"qos": 1, "nl": 0, "rh": 0, "rap": 0}
+    for number in range(500):
+        broker.add_event(
+            "client", is_will=True, ts=2 * 10**12, topic="kept", text=" " * padding * (number < 9)
+        )
+        broker.add_event("client", is_will=True, ts=2 * 10**12, topic="secrets/#", subopts=options)
+    broker.events.append((broker.events[-1][0].replace(b"101", b"-1"), True))
+    assert restart(broker) == ["kept", "newest"]
+
+
+def test_two_subscriptions_with_one_raft_key_cause_no_writes_and_both_survive_a_restart(broker):
+    broker.stored_sessions = [encode_bincode("default", each, 60, NO, NO, 100) for each in ("site", "site/a")]
+    broker.subscribe("site/a", "cmd")
+    broker.subscribe("site", "a/cmd")
+    del broker.stored_subscriptions["site/a", "cmd"]  # the second has replaced the first
+    assert not start(broker).counters["stored_again"]
+    assert restart(broker) == ["a/cmd", "cmd"]
+
+
+def test_a_subscription_with_megabytes_of_properties_stops_no_comparison(broker):
+    for client_id in ("large", "client"):
+        broker.subscribe(client_id, "t")
+    broker.subscriptions["large", "t"]["properties"] = "\1" * 900_000
+    broker.stored_subscriptions.clear()
+    assert not start(broker).problem and list(broker.stored_subscriptions) == [("client", "t")]
+
+
+def test_clients_get_in_at_once_if_the_loading_fails(broker, monkeypatch):
+    monkeypatch.setattr(subscriptions, "PersistentSessions", None)
+    duty = broker.create(subscriptions.Subscriptions)
+    duty.start_thread(lambda: [duty.tick() for _round in range(9)])
+    duty.admit()
+    assert wait_until(duty.explain_thread_failure, pause=0.02)
