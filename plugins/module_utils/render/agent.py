@@ -116,12 +116,10 @@ def get_code_digest(spec: Object) -> str:
 
 
 def _build_code_fields(settings: Settings, digest: str) -> Object:
+    variables = {_DIGEST_VARIABLE: digest, **agent_code.pack(settings.duties)}
     return {
         "command": ["python3", "-I", "-S", "-OO", "-c", agent_code.UNPACK_PROGRAM, FOLDER],
-        "env": [
-            {"name": _DIGEST_VARIABLE, "value": digest},
-            {"name": agent_code.CODE_VARIABLE, "value": agent_code.pack(frozenset(settings.duties))},
-        ],
+        "env": [{"name": name, "value": value} for name, value in variables.items()],
     }
 
 

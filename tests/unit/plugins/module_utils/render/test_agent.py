@@ -6,13 +6,11 @@ from __future__ import annotations
 
 import ast
 import base64
-import builtins
 import copy
 import pathlib
 import re
 import socket
 import subprocess
-import symtable
 import sys
 import zlib
 
@@ -66,7 +64,7 @@ def test_init_container_adds_nothing_to_the_resources_of_the_pod(kind: str) -> N
 )
 def test_running_code_is_reused_for_the_same_sources_or_on_request(is_same_release, keeps_code, is_reused):
     running = build_spec(Settings([]))
-    digest, code = running["initContainers"][0]["env"]
+    digest, *_others, code = running["initContainers"][0]["env"]
     code["value"] = "from another zlib"
     digest["value"] += "" if is_same_release else "0"
     assert (build_spec(Settings([]), running_spec=running, keeps_code=keeps_code) == running) == is_reused
@@ -74,8 +72,7 @@ def test_running_code_is_reused_for_the_same_sources_or_on_request(is_same_relea
 
 def test_code_of_all_duties_is_small_and_has_nothing_that_kubernetes_or_ansible_expands() -> None:
     for of_one_pod in (duties.MEMBER_DUTIES, duties.BROKER_DUTIES):
-        code = agent_code.pack(frozenset(DUTIES).intersection(of_one_pod))
-        assert len(code) < 64 << 10  # Linux allows 128 KiB
+        assert max(map(len, agent_code.pack(of_one_pod).values())) < 80 << 10  # Linux allows 128 KiB
     assert not re.search(r"\$|\{[{%#]", str(build_spec(Settings(DUTIES))))
 
 
@@ -84,21 +81,36 @@ def test_agent_package_imports_every_duty_so_that_ansible_packs_it() -> None:
     assert re.findall(r"from \.duties import (\w+)", text) == [path.stem for path in DUTY_FILES]
 
 
-def list_global_names(scope: symtable.SymbolTable) -> set[str]:
-    own = {each.get_name() for each in scope.get_symbols() if each.is_global() and each.is_referenced()}
-    return own.union(*map(list_global_names, scope.get_children()))
+def dump_without_docstrings(source: str) -> list[tuple[int, str]]:
+    tree = ast.parse(source)
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Module | ast.ClassDef | ast.FunctionDef) and ast.get_docstring(node):
+            node.body[0].value.value = ""
+    return [(statement.lineno, ast.dump(statement)) for statement in tree.body]
 
 
-def test_packed_files_define_every_name_that_they_use_and_import_nothing_late() -> None:
-    parts = zlib.decompress(base64.b64decode(agent_code.pack(frozenset(DUTIES)))).decode().split("\0")
+def test_packed_files_differ_from_their_sources_only_in_prose_and_import_nothing_late() -> None:
+    code = "".join(agent_code.pack(DUTIES).values())
+    parts = zlib.decompress(base64.b64decode(code)).decode().split("\0")
     for name, text in zip(parts[::2], parts[1::2]):
-        scope = symtable.symtable(text, name, "exec")
-        defined = {each.get_name() for each in scope.get_symbols() if each.is_local()}
-        # Since Python 3.14, the compiler adds the last name to a file with annotated variables.
-        assert list_global_names(scope) <= {*defined, *dir(builtins), "__conditional_annotations__"}, name
+        source = (DUTY_FILES[0].parents[2] / f"{name.replace('.', '/')}.py").read_text()
+        assert dump_without_docstrings(text) == dump_without_docstrings(source), name
+        assert "SPDX" not in text and ast.get_docstring(ast.parse(source)) not in text, name
         tree = ast.parse(text)
         imports = [node for node in ast.walk(tree) if isinstance(node, ast.Import | ast.ImportFrom)]
         assert all(node in tree.body for node in imports), name
+
+
+@pytest.mark.parametrize(
+    "source, expected",
+    [
+        ('a = "ü # text"  # comment\n', 'a = "ü # text"\n'),
+        ('class Ü: "ü"; a = 1  # comment\n', 'class Ü: ""; a = 1\n'),
+        ('def f():\n    """One.\n\n    Two."""\nb = """kept"""\n', 'def f():\n    ""\n\n\nb = """kept"""\n'),
+    ],
+)
+def test_only_comments_and_docstrings_are_removed(source: str, expected: str) -> None:
+    assert agent_code.remove_prose(source) == expected
 
 
 def test_installed_agent_runs_from_its_folder_alone_and_passes_on_the_environment(tmp_path) -> None:
