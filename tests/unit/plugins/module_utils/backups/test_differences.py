@@ -120,7 +120,7 @@ def test_only_a_verified_copy_can_be_selected_and_other_backups_ignore_the_choic
 
 
 def test_manifest_with_many_files_stays_marked(monkeypatch):
-    monkeypatch.setattr(file_lists, "MAX_LISTED_FILES", 1)
+    monkeypatch.setattr(file_lists, "MAX_MANIFEST_BYTES", 1)
     shortened = file_lists.shorten_file_lists(DIFFERED, ())
     assert shortened.unlisted and shortened.difference
     assert manifests.read_broker_settings(shortened) == manifests.read_broker_settings(AGREED)

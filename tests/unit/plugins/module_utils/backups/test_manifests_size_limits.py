@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 from dataclasses import replace
 
@@ -17,11 +18,19 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.logi
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest_schemas import (
     to_stored_fields,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.signed_manifest import (
+    MAX_ANNOTATION_BYTES,
+    MAX_MANIFEST_BYTES,
+    compress_for_annotation,
+    sign_fields,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.volumes import (
     HashedFile,
     build_volume,
     list_file_differences,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.render import agent_code
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.duties import MEMBER_DUTIES
 
 from tests.support.manifests import build_manifest
 
@@ -56,8 +65,30 @@ def test_endless_key_file_or_kubeconfig_is_rejected():
         read_documents("/dev/zero", "pc_kubeconfig")
 
 
+def hash_file(path: str) -> HashedFile:
+    return HashedFile(path, 1, "0644", hashlib.sha256(path.encode()).hexdigest())
+
+
+@pytest.mark.parametrize(
+    "count, folder, is_shortened",
+    [(1000, "data", False), (2999, "data", True), (20_000, "data", True), (1000, "x" * 1000, True)],
+    ids=lambda value: str(value)[:10],
+)
+def test_manifest_with_the_agent_can_be_stored_whatever_the_files(count, folder, is_shortened):
+    settings = [hash_file(str(number)).sha256 for number in range(600)]  # as large as the other objects
+    statefulset = {"kind": "StatefulSet", "metadata": {}, "spec": [agent_code.pack(MEMBER_DUTIES), settings]}
+    files = tuple(hash_file(f"{folder}/{number * 7919}.sst") for number in range(count))
+    manifest = file_lists.shorten_file_lists(
+        replace(build_manifest(), files=files, objects=[statefulset]), ()
+    )
+    stored = sign_fields(to_stored_fields(manifest), KEY).files
+    assert bool(manifest.unlisted) == is_shortened and manifest.file_count == count
+    assert len(compress_for_annotation(stored)) <= MAX_ANNOTATION_BYTES * 0.8  # room to grow
+    assert sum(map(len, stored.values())) <= MAX_MANIFEST_BYTES
+
+
 def test_manifest_with_shortened_file_lists_still_detects_every_file_difference():
-    files = [HashedFile(str(number), 1, "0644", f"{number:064}") for number in range(5000)]
+    files = [hash_file(str(number)) for number in range(5000)]
     base = build_manifest()
     other = build_volume(base.source, {}, tuple(files[:2]), None, "B")
     manifest = file_lists.shorten_file_lists(replace(base, files=tuple(files), others=(other,)), ["0"])
