@@ -20,7 +20,7 @@ from ..server.mqtt_calls import MqttClient
 from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..server.protocol import MalformedReply
 from ..server.shards import has_message_storage
-from . import layout_1, stamp
+from . import agent_update, layout_1, stamp
 
 # The role ``statefulset`` has a task file for each of these steps.
 REPLACE_PASSWORD, RECORD_LAYOUT = "replace_password", "record_layout"
@@ -76,7 +76,7 @@ def plan_conversion(
     :param keeps_template: the deployment adopts the StatefulSet, which changes nothing in the members.
     """
     if get_layout(statefulset) >= LAYOUT:
-        return Conversion()
+        return Conversion(has_unfinished_restarts=agent_update.should_continue(statefulset))
     if keeps_template:
         return Conversion(is_due=True)
     profile, template = cluster.profile, statefulset["spec"]["template"]

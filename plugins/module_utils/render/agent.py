@@ -9,11 +9,15 @@ an account that may only edit ConfigMaps cannot run code in the pod.
 from __future__ import annotations
 
 import copy
+import typing as t
 
 from ..agent.settings import Settings
 from ..base.aliases import Object
+from ..base.version import COLLECTION_VERSION
 from ..k8s.option_validation import validate_pinned_image
 from ..server.command import has_agent, list_duties, split_command
+from ..server.duties import BROKER_DUTIES, MEMBER_DUTIES
+from ..server.versions import parse_image_version
 from . import agent_code
 
 DEFAULT_PYTHON_IMAGE = "docker.io/library/python:3.15.1-slim-trixie"
@@ -24,6 +28,7 @@ _LOADER_COMMAND = (f"{FOLDER}/ld.so", "--library-path", f"{FOLDER}/lib")
 PYTHON_COMMAND = (*_LOADER_COMMAND, f"{FOLDER}/bin/python", "-I", "-Xutf8")
 _COMMAND = (*PYTHON_COMMAND, "-m", "placement_center.agent.main")
 _DIGEST_VARIABLE = "AGENT_DIGEST"
+_RELEASE_VARIABLE = "AGENT_RELEASE"  # of the collection that packed the code; 0.7.0 did not set it
 
 
 def validate_python_image(value: str | None) -> str:
@@ -44,18 +49,20 @@ def add_agent(
     :param server: the server's container in ``spec``.
     :param python_image: None keeps the image of ``running_spec``, or else selects the default.
     :param running_spec: the pod spec in the cluster. Its packed code is reused if the sources are the same.
-    :param keeps_code: reuse that code even if it is another release's. It must contain the duties.
+    :param keeps_code: reuse that code and its settings, even if they are another release's.
     """
-    running = find_init_container(running_spec or spec)
-    digest = agent_code.compute_digest(settings.duties)
-    if running and (keeps_code or get_code_digest(running_spec or spec) == digest):
+    source = running_spec or spec
+    running, words = find_init_container(source), [*_COMMAND, settings.format()]
+    if running and keeps_code:
+        words = split_command(_find_server(source))[0]
+    if running and (keeps_code or _has_code_for(source, settings.duties)):
         code = {key: copy.deepcopy(running[key]) for key in ("command", "env")}
     else:
-        code = _build_code_fields(settings, digest)
+        code = _build_code_fields(settings)
     mount = {"name": NAME, "mountPath": FOLDER}
     init_container = {
         "name": NAME,
-        "image": python_image or get_python_image(running_spec or spec) or DEFAULT_PYTHON_IMAGE,
+        "image": python_image or get_python_image(source) or DEFAULT_PYTHON_IMAGE,
         "imagePullPolicy": "IfNotPresent",
         "terminationMessagePolicy": "FallbackToLogsOnError",
         "volumeMounts": [mount],
@@ -64,7 +71,7 @@ def add_agent(
     _put_item(spec, "volumes", {"name": NAME, "emptyDir": {}})
     _put_item(server, "volumeMounts", mount | {"readOnly": True})
     _put_item(server, "ports", {"name": NAME, "containerPort": settings.port, "protocol": "TCP"})
-    server["command"] = [*_COMMAND, settings.format(), *split_command(server)[1]]
+    server["command"] = [*words, *split_command(server)[1]]
     match_server(spec, server)
 
 
@@ -91,12 +98,19 @@ def remove_agent(spec: Object, server: Object) -> None:
                     owner[key] = remaining
 
 
-def has_current_agent(spec: Object, server: Object) -> bool:
-    """Return whether a pod spec has an agent with the code of this release of the collection."""
-    try:
-        return get_code_digest(spec) == agent_code.compute_digest(list_duties(server))
-    except OSError:  # this release does not have one of the duties
-        return False
+def has_outdated_agent(spec: Object) -> bool:
+    """Return whether a pod spec has an agent whose code is neither this release's nor a later release's."""
+    server = _find_server(spec)
+    return bool(server) and not (has_newer_agent(spec) or _has_code_for(spec, list_duties(server)))
+
+
+def has_newer_agent(spec: Object) -> bool:
+    """Return whether a later release of the collection has packed the agent of a pod spec."""
+    packed_by, own = (
+        parse_image_version(f"collection:{release}") or ()
+        for release in (_get_variable(spec, _RELEASE_VARIABLE), COLLECTION_VERSION)
+    )
+    return packed_by > own
 
 
 def find_init_container(spec: Object) -> Object:
@@ -109,14 +123,27 @@ def get_python_image(spec: Object) -> str:
     return str(find_init_container(spec).get("image", ""))
 
 
-def get_code_digest(spec: Object) -> str:
-    """Return what identifies the code of a pod's agent; empty if the pod has no agent."""
+def _find_server(spec: Object) -> Object:
+    return next(filter(has_agent, spec["containers"]), {})
+
+
+def _get_variable(spec: Object, name: str) -> str:
     values = {each["name"]: each.get("value") for each in find_init_container(spec).get("env") or ()}
-    return values.get(_DIGEST_VARIABLE) or ""
+    return values.get(name) or ""
 
 
-def _build_code_fields(settings: Settings, digest: str) -> Object:
-    variables = {_DIGEST_VARIABLE: digest, **agent_code.pack(settings.duties)}
+def _has_code_for(spec: Object, duties: t.Sequence[str]) -> bool:
+    """Return whether a pod's agent has exactly the code that this release packs for these duties."""
+    are_known = {*duties} <= {*MEMBER_DUTIES, *BROKER_DUTIES}
+    return are_known and _get_variable(spec, _DIGEST_VARIABLE) == agent_code.compute_digest(duties)
+
+
+def _build_code_fields(settings: Settings) -> Object:
+    variables = {
+        _DIGEST_VARIABLE: agent_code.compute_digest(settings.duties),
+        _RELEASE_VARIABLE: COLLECTION_VERSION,
+        **agent_code.pack(settings.duties),
+    }
     return {
         "command": ["python3", "-I", "-S", "-OO", "-c", agent_code.UNPACK_PROGRAM, FOLDER],
         "env": [{"name": name, "value": value} for name, value in variables.items()],

@@ -27,10 +27,7 @@ UNPACK_PROGRAM = (
 
 
 def compute_digest(duties: t.Iterable[str]) -> str:
-    """Return what identifies the code for these duties. Unlike ``pack``, it ignores zlib.
-
-    :raises OSError: this release does not have one of the duties.
-    """
+    """Return what identifies the code for these duties. Unlike ``pack``, it ignores zlib."""
     return hashlib.sha256(_join(_read_sources(duties))).hexdigest()[:16]
 
 

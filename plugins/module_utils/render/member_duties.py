@@ -19,6 +19,10 @@ from ..server.duties import ENGINE_ROLE, LOG_HOLD, MEMBER_DUTIES, MEMBER_PROBES,
 from ..server.profiles import Profile
 from . import agent, preserved_settings, probes
 
+# No option turns the other duties off, so a new one reaches every cluster with the new agent.
+_CHOSEN_DUTIES = (VOLUME_GUARD, LOG_HOLD, ENGINE_ROLE, MEMBER_PROBES)
+_STANDARD_DUTIES = [name for name in MEMBER_DUTIES if name not in _CHOSEN_DUTIES]
+_STANDARD_WARNING = "version_unknown: The members' agent runs without its duty {name}. Cause: {cause}"
 _WARNINGS = {
     LOG_HOLD: (
         "log_not_held: The log hold is off, so the raft log is not kept for a restarting member, and"
@@ -66,7 +70,11 @@ def choose_duties(
         is_switching = wanted[ENGINE_ROLE] and not obstacles[ENGINE_ROLE] and ENGINE_ROLE not in current
         wanted[LOG_HOLD] = (LOG_HOLD in current or is_switching) if current_spec else not obstacles[LOG_HOLD]
     wanted = {VOLUME_GUARD: profile.has_agent and (can_restart or VOLUME_GUARD in current), **wanted}
-    return _split_by_obstacle({name: obstacles[name] for name in wanted if wanted[name]})
+    if not current_spec or (can_restart and not has_agent(container)):
+        wanted |= dict.fromkeys(_STANDARD_DUTIES, profile.has_agent)
+    else:  # ``update_agent`` adds to these. A later release's agent can have duties that this one lacks.
+        wanted |= {name: True for name in current if name not in _CHOSEN_DUTIES}
+    return _split_by_obstacle({name: obstacles.get(name, "") for name in wanted if wanted[name]})
 
 
 def is_unchanged(server: Object, names: t.Iterable[str], running: Object) -> bool:
@@ -83,8 +91,8 @@ def set_duties(
 ) -> None:
     """Give the members an agent with these duties, or no agent if there are none.
 
-    The members keep the code that they run until their image or their duties change, so that a new release of
-    this collection restarts no member.
+    The members keep the code that they run unless their image or their duties change. ``update_agent``
+    replaces that code.
 
     :raises BadInput: the container has no command that the agent could start.
     """
@@ -110,11 +118,12 @@ def set_duties(
         probes.replace_script_probes(server)
 
 
-def update_agent(profile: Profile, spec: Object) -> None:
-    """Give members that have an agent the code of this release. Call this only if they restart anyway."""
-    server = profile.find_container(spec)
-    if has_agent(server):
-        set_duties(profile, spec, list_duties(server), None)
+def update_agent(facts: ImageFacts, spec: Object) -> None:
+    """Give members that have an agent this release's code and standard duties, which needs their restart."""
+    server = facts.profile.find_container(spec)
+    if has_agent(server) and not agent.has_newer_agent(spec):
+        added = [name for name in _STANDARD_DUTIES if not facts.explain_unusable_duty(server["image"], name)]
+        set_duties(facts.profile, spec, [*list_duties(server), *added], None)
 
 
 def remove_unusable(facts: ImageFacts, spec: Object, running_spec: Object | None) -> list[str]:
@@ -166,5 +175,9 @@ def _split_by_obstacle(obstacles: dict[str, str]) -> tuple[list[str], list[str]]
     """Return the duties that have no obstacle, and the warnings about the others."""
     return (
         [name for name, cause in obstacles.items() if not cause],
-        [_WARNINGS[name].format(cause=cause) for name, cause in obstacles.items() if cause],
+        [
+            _WARNINGS.get(name, _STANDARD_WARNING).format(name=name, cause=cause)
+            for name, cause in obstacles.items()
+            if cause
+        ],
     )

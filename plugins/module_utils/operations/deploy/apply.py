@@ -13,6 +13,7 @@ from ...base.errors import Refused, raise_first
 from ...cluster import members as cluster_members
 from ...cluster import names, object_defaults
 from ...cluster.broker_names import get_login_secret_name
+from ...cluster.image_facts import ImageFacts
 from ...cluster.layout import LAYOUT, LAYOUT_ANNOTATION, get_layout
 from ...cluster.nodes.observe import try_list_nodes
 from ...cluster.views import is_blocking_evictions
@@ -24,7 +25,7 @@ from ...k8s.http.connections import MAX_POOL_CONNECTIONS
 from ...k8s.lookups import discover_api_server_sources, read_cluster_domain
 from ...k8s.objects import get_desired_ordinals, replace_pod_template
 from ...k8s.storage.volumes import try_list_volumes
-from ...migrate import layout_1
+from ...migrate import agent_update, layout_1
 from ...migrate.storage_class import keep_existing_parameters
 from ...records.journal import get_backup_id_of_unfinished_restore
 from ...records.names import format_pvc_name, get_restore_journal_config_map_name
@@ -242,6 +243,9 @@ def _build_desired_statefulset(cluster: ClusterSpec, params: Options, facts: Dep
     desired = render.build_statefulset(cluster, options, config_map_name, files, template_facts)
 
     current = facts.statefulset
+    if current and agent_update.is_due(current) and not explain_kept_agent(cluster, params, facts):
+        image_facts = ImageFacts.from_statefulset(cluster.profile, current).assume_passed(options["image"])
+        member_duties.update_agent(image_facts, desired["spec"]["template"]["spec"])
     # A deployment must not change the partition of a rolling update that is in progress.
     if current is not None and not facts.is_first_start_unfinished:
         desired["spec"]["updateStrategy"] = current["spec"]["updateStrategy"]
@@ -259,6 +263,17 @@ def _build_desired_statefulset(cluster: ClusterSpec, params: Options, facts: Dep
         return desired
     pvcs_with_data = volume_safety.list_pvcs_with_data(cluster, facts)
     return bootstrap.build_bootstrapping_statefulset(desired, current, pvcs_with_data)
+
+
+def explain_kept_agent(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> str:
+    """Return a clause that says why this run does not replace an outdated agent; empty if it does."""
+    if params["adopt"] or plan.must_keep_existing_pod_template(cluster, facts):
+        return "pc_adopt keeps the pod template"
+    if not params["stage"]:
+        return "the module option stage is not set"
+    if facts.statefulset is None or facts.is_first_start or facts.needs_bootstrap or facts.is_scaled_in:
+        return "not all members have started"
+    return agent_update.explain_delay(facts.statefulset)
 
 
 def _has_current_layout(cluster: ClusterSpec, facts: DeployFacts) -> bool:

@@ -35,12 +35,13 @@ from ...k8s.lookups import drop_node_size_error_if_autoscaled
 from ...k8s.openshift import wait_for_uid_range
 from ...k8s.statefulset_patch import set_annotations
 from ...k8s.tested_versions import warn_if_kubernetes_too_old
-from ...migrate import layout_1, stamp, storage_class
+from ...migrate import agent_update, layout_1, stamp, storage_class
 from ...migrate.conversion import Conversion, ConversionEnd, finish_conversion, plan_conversion
 from ...migrate.write_pause import end_write_pause
 from ...render import (
     active_config,
     admin_credentials,
+    agent,
     broker_access,
     field_ownership,
     member_duties,
@@ -213,7 +214,7 @@ def _continue_conversion(ctx: ModuleContext, deploy_plan: DeployPlan, result: Ob
     steps = conversion.list_later_steps(changes_template=bool(result["template"]))
     if conversion.has_unfinished_restarts and statefulset and not result["template"]:
         result["template"] = statefulset["spec"]["template"]
-    if conversion.is_due and ctx.check_mode:
+    if (conversion.is_due or conversion.has_unfinished_restarts) and ctx.check_mode:
         result |= {"changed": True, "summary": " ".join([result["summary"], *conversion.describe()])}
     elif conversion.is_due and not steps:
         result["changed"] |= finish_conversion(ctx)
@@ -261,7 +262,10 @@ def _describe_update(ctx: ModuleContext, current: Object, planned: Object, objec
     facts = ImageFacts.from_statefulset(ctx.profile, current)
     is_tested = facts.assume_passed(image, {old_image} - {image}) == facts
     trial = "" if is_tested else f"Image {image} would first be tested in a trial. "
-    return f"{trial}The members would restart one at a time, because their pod template changes."
+    new_agent = (
+        "The members would get this release's agent. " if agent.has_outdated_agent(old["spec"]) else ""
+    )
+    return f"{trial}{new_agent}The members would restart one at a time, because their pod template changes."
 
 
 def _lift_eviction_block(ctx: ModuleContext, deploy_plan: DeployPlan) -> list[str]:
@@ -343,7 +347,7 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
         raise_first([refusal] if refusal else [])
     if sts_options:
         deploy_plan.warnings += apply.choose_member_duties(cluster, params, facts)[1]
-        deploy_plan.warnings += _list_size_warnings(deploy_plan)
+        deploy_plan.warnings += _list_size_warnings(deploy_plan) + _warn_about_kept_agent(ctx, deploy_plan)
         deploy_plan.pvc_guard_changes = apply.plan_pvc_finalizer_changes(
             ctx.kube, cluster, sts_options["guard_claims"], facts
         )
@@ -389,6 +393,18 @@ def _choose_storage_class(
 def _list_size_warnings(deploy_plan: DeployPlan) -> list[str]:
     change = deploy_plan.statefulset_change
     return sizing.format_warnings(sizing.check_members(deploy_plan.cluster.profile, change.dry_run_result))
+
+
+def _warn_about_kept_agent(ctx: ModuleContext, deploy_plan: DeployPlan) -> list[str]:
+    """Return a warning if the members keep an outdated agent. Any restart would replace that agent."""
+    if deploy_plan.template_change or not agent_update.is_due(deploy_plan.facts.statefulset):
+        return []
+    cause = apply.explain_kept_agent(deploy_plan.cluster, ctx.params, deploy_plan.facts)
+    text = (
+        f"agent_outdated: The members keep the agent of an earlier release, because {cause}. When that has"
+        " changed, run the deploy playbook again."
+    )
+    return [text]
 
 
 def _dry_run_in_new_namespace(

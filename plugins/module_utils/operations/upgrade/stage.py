@@ -20,7 +20,7 @@ from ...engine.new_pods.placeholders import FitCheck, check_requests_fit_on_a_no
 from ...engine.observers import build_health_limits, create_observer
 from ...k8s.client import Kube
 from ...k8s.statefulset_patch import patch_unless_edited
-from ...migrate import stamp
+from ...migrate import agent_update, stamp
 from ...render import config_update
 from ...render.config import find_unsupported_key, parse_peer_addresses
 from ...render.preserved_settings import MemberConfig
@@ -91,6 +91,7 @@ def dry_run_pod_template_patch(
         )
         if options.is_deployment:
             patch["metadata"]["annotations"] |= stamp.build_start_annotations(statefulset)
+            patch["metadata"]["annotations"] |= agent_update.build_start_annotations(statefulset, digest)
         return patch
 
     patched = patch_unless_edited(kube, statefulset, build_patch(""), dry_run=True)

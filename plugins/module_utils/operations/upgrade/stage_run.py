@@ -217,10 +217,14 @@ def _apply_image_trial(ctx: ModuleContext, request: StageRequest, draft: Draft) 
     statefulset, facts, trial_lines = try_image(ctx, staged.statefulset, tested, request.options)
     current = statefulset["spec"]["template"]
     notes = member_duties.remove_unusable(facts, tested["spec"], current["spec"])
-    if is_resource_only_change(current, tested):  # the pods may be resized in place
+    # Without its new duties, a deployment's template has the running agent again.
+    brings_agent = request.options.is_deployment and not agent.has_outdated_agent(drafted["spec"])
+    if brings_agent and agent.has_outdated_agent(tested["spec"]):
+        member_duties.update_agent(facts, tested["spec"])
+    elif is_resource_only_change(current, tested):  # the pods may be resized in place
         agent.match_server(tested["spec"], ctx.profile.find_container(tested["spec"]))
     elif tested != current:
-        member_duties.update_agent(ctx.profile, tested["spec"])
+        member_duties.update_agent(facts, tested["spec"])
     if tested != drafted:
         template = tested
         staged = stage.dry_run_pod_template_patch(ctx.kube, statefulset, template, request.options)

@@ -16,6 +16,7 @@ import zlib
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.settings import Settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.version import COLLECTION_VERSION
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.pod_resources import sum_resources
 from ansible_collections.robustmq.placement_center.plugins.module_utils.render import agent, agent_code
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import command, duties
@@ -47,9 +48,9 @@ def test_adding_twice_changes_nothing_and_removing_restores_the_spec() -> None:
     server, first = spec["containers"][0], copy.deepcopy(spec)
     agent.add_agent(spec, server, Settings(DUTIES))
     assert spec == first and agent.get_python_image(spec) == "mirror/python"
-    assert command.list_duties(server) == DUTIES and agent.has_current_agent(spec, server)
+    assert command.list_duties(server) == DUTIES and not agent.has_outdated_agent(spec)
     agent.remove_agent(spec, server)
-    assert spec == {"containers": [SERVER]} and not agent.has_current_agent(spec, server)
+    assert spec == {"containers": [SERVER]} and not agent.has_outdated_agent(spec)
 
 
 @pytest.mark.parametrize("kind", ["requests", "limits"])
@@ -68,6 +69,18 @@ def test_running_code_is_reused_for_the_same_sources_or_on_request(is_same_relea
     code["value"] = "from another zlib"
     digest["value"] += "" if is_same_release else "0"
     assert (build_spec(Settings([]), running_spec=running, keeps_code=keeps_code) == running) == is_reused
+
+
+@pytest.mark.parametrize(
+    "release, is_outdated",
+    [(None, True), ("0.1.0", True), (COLLECTION_VERSION, True), ("x", True), ("10.0.0", False)],
+)
+@pytest.mark.parametrize("duty", [duties.LOG_HOLD, "unknown", "../\0"])
+def test_other_code_is_outdated_unless_a_later_release_has_packed_it(duty, release, is_outdated) -> None:
+    spec = build_spec(Settings([]))
+    spec["containers"][0]["command"][-4] = Settings([duty]).format()
+    spec["initContainers"][0]["env"][1]["value"] = release
+    assert agent.has_outdated_agent(spec) == is_outdated
 
 
 def test_code_of_all_duties_is_small_and_has_nothing_that_kubernetes_or_ansible_expands() -> None:

@@ -21,14 +21,17 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.c
     list_duties,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.duties import (
+    BROKER_PROBE,
     ENGINE_ROLE,
     LOG_HOLD,
+    MEMBER_DUTIES,
     MEMBER_PROBES,
     VOLUME_GUARD,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 V0_4, IMAGE, BOTH = PROFILES["v0_4"], "robustmq:v0.4.11", [LOG_HOLD, ENGINE_ROLE]
+STANDARD = [name for name in MEMBER_DUTIES if name not in (VOLUME_GUARD, *BOTH, MEMBER_PROBES)]
 
 
 def build_spec(duties, current=None, image=IMAGE):
@@ -38,7 +41,7 @@ def build_spec(duties, current=None, image=IMAGE):
 
 
 def choose(current, settings=(), **options):
-    """Return the duties after the volume guard, which always comes first, and the warnings."""
+    """Return the duties that options select, and the warnings about those duties."""
     (guard, *others), warnings = member_duties.choose_duties(
         V0_4,
         {"image": IMAGE, "log_hold": None, "messages_on_broker": None, **options},
@@ -46,7 +49,10 @@ def choose(current, settings=(), **options):
         None if current is None else build_spec(current),
     )
     assert guard == VOLUME_GUARD
-    return others, warnings
+    return (
+        [name for name in others if name not in STANDARD],
+        [text for text in warnings if not any(name in text for name in STANDARD)],
+    )
 
 
 def choose_for_spec(current, profile=V0_4, can_restart=True, image=IMAGE):
@@ -114,8 +120,34 @@ def test_members_keep_their_agent_until_their_image_or_duties_change_or_they_res
         assert "earlier" not in str(spec)
         assert get_server_command(spec["containers"][0]) == V0_4.build_command()
         assert profiles.detect_profile_from_container(spec["containers"][0]) == V0_4
-    member_duties.update_agent(V0_4, current)
-    assert current == build_spec([LOG_HOLD])
+    member_duties.update_agent(ImageFacts(V0_4), current)
+    assert current == build_spec([LOG_HOLD, *STANDARD])
+
+
+def test_duties_that_no_option_selects_come_with_a_new_cluster_or_a_new_agent(monkeypatch):
+    added = BROKER_PROBE  # stands for a duty that a release adds
+    monkeypatch.setattr(member_duties, "MEMBER_DUTIES", (*MEMBER_DUTIES, added))
+    monkeypatch.setattr(member_duties, "_STANDARD_DUTIES", [added])
+    assert added in choose_for_spec(None) and added in choose_for_spec(build_spec([]))
+    assert added in choose_for_spec(build_spec([VOLUME_GUARD, added]), can_restart=False)
+    for failures in ({}, {added: "it broke"}):
+        spec = build_spec_of_another_release([VOLUME_GUARD])
+        assert added not in choose_for_spec(spec)
+        facts = ImageFacts(V0_4, (TrialRecord("", IMAGE, "", failures),))
+        member_duties.update_agent(facts, spec)
+        assert spec == build_spec([VOLUME_GUARD] if failures else [VOLUME_GUARD, added])
+    (warning,) = member_duties.remove_unusable(facts, build_spec([VOLUME_GUARD, added]), None)
+    assert added in warning
+
+
+def test_agent_of_a_later_release_keeps_its_code_its_duties_and_its_settings():
+    current = build_spec([VOLUME_GUARD])
+    server = current["containers"][0]
+    server["command"] = [word.replace('"]}', '", "later-duty"], "later": 1}') for word in server["command"]]
+    agent.find_init_container(current)["env"][1]["value"] = "10.0.0"
+    spec = build_spec(choose_for_spec(current), current)
+    member_duties.update_agent(ImageFacts(V0_4), spec)
+    assert spec == current and "later-duty" in list_duties(server)
 
 
 @pytest.mark.parametrize("check", [MEMBER_PROBES, "member-ready"])
