@@ -204,13 +204,21 @@ def warn_about_lost_signing_key(backups: t.Sequence[StoredBackup]) -> list[Reaso
 def warn_about_legacy_signatures(
     backups: t.Iterable[StoredBackup], signing_keys: SigningKeys | None
 ) -> list[Reason]:
-    """Return warnings about the backups and restore test records that only a ``LegacyKey`` verifies."""
+    """Return warnings about the backups and restore test records that only a ``LegacyKey`` matches."""
     subjects_by_flaw: dict[str, list[str]] = {}
+    unsigned_ids = []
     for backup in backups:
+        if backup.stored.has_guessable_signature(signing_keys):
+            unsigned_ids.append(backup.id)
         subject, flaw = _find_legacy_signature(backup, signing_keys)
         if flaw:
             subjects_by_flaw.setdefault(flaw, []).append(subject)
-    return [
+    text = (
+        f"A comment or title of the signing key file has signed {format_backup_ids(unsigned_ids)}. Others"
+        " could guess that line, so such a backup counts as unsigned: it satisfies no age limit, retention"
+        " does not delete it, and a restore needs pc_accept_unsigned. Take a new backup."
+    )
+    return ([Reason("signing_key_legacy", text)] if unsigned_ids else []) + [
         build_legacy_signature_warning(
             subjects[0] + (f" and {len(subjects) - 1} more" if subjects[1:] else ""), flaw
         )

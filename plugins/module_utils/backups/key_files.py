@@ -4,7 +4,8 @@
 
 Comments, the text encoding and the line endings are not part of a key. Earlier releases did sign with them:
 the first with all bytes of the file, and the second with the first line, even if that was a comment. Those
-byte strings still verify what they signed, as ``LegacyKey``, but they never sign a new backup.
+byte strings still verify what they signed, as ``LegacyKey``, but they never sign a new backup. One
+that has only comments, titles or rulers verifies nothing, because others could guess it.
 """
 
 from __future__ import annotations
@@ -15,6 +16,7 @@ import typing as t
 
 from ..base.untrusted import INVISIBLE_CHARACTERS, decode_text_file
 from ..cluster.model import Reason
+from ..records.signed_manifest import GuessableKey
 
 MIN_KEY_BYTES = 16
 MAX_FILE_BYTES = 64 << 10
@@ -24,14 +26,14 @@ VAULT_HEADER, PEM_HEADER = "$ANSIBLE_VAULT", "-----BEGIN"
 
 _COMMENT = re.compile(r"#|(?://|;).*\s")  # base64 can start with //, but has no spaces
 _KEY_WITH_COMMENT = re.compile(rf"(\S{{{MIN_KEY_BYTES},}})\s+#.*")
-_TEXT_LINE = re.compile(r".*\s.*|\[.*]|[\w-]+:|[-=*_]+")  # words, [section], label: or an underline
+_HEADING = re.compile(r"\[.*]|(?:.*\s)?[\w-]+:|[-=*_]+")  # [section], label: or a ruler
+_TEXT_LINE = re.compile(rf".*\s.*|{_HEADING.pattern}")  # only its position tells words from a passphrase
 _CONTROL_CHARACTER = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f]")
 _LINE_START = re.compile(r"(?:\A|[\r\n])[ \t]*(?=\S)")
 _PADDING = f" \t{INVISIBLE_CHARACTERS}"
 
 # Each text completes the sentence "The backup is signed with ...".
-COMMENT_FLAW = "a comment line of the key file, which others could guess"
-TITLE_FLAW = "a title line of the key file, which others could guess"
+TITLE_FLAW = "the key together with a title line of the key file"
 LARGE_FLAW = f"a key file of more than {MAX_FILE_BYTES >> 10} KiB"
 SHORT_FLAW = f"a key of fewer than {MIN_KEY_BYTES} bytes, which others could guess"
 VAULT_FLAW = "the encrypted text of an ansible-vault file, which is not secret"
@@ -51,6 +53,10 @@ class LegacyKey(bytes):
         return marked
 
 
+class ProseKey(LegacyKey, GuessableKey):
+    """Lines of a key file that contain no key, and that an earlier release may have signed with."""
+
+
 class KeyFile(t.NamedTuple):
     """The keys of one file or Secret entry."""
 
@@ -65,14 +71,31 @@ def parse_key_file(content: bytes) -> KeyFile:
     - If one of those lines is too short to be a key, or if the file is a PEM file, they are one key together.
     - Binary data is one key.
     """
+    keys, problem = (
+        _parse_large_file(content) if len(content) > MAX_FILE_BYTES else _parse_small_file(content)
+    )
+    prose = _find_prose(_split_lines(_decode_if_text(content[:MAX_FILE_BYTES]) or ""))
+
+    def mark_if_prose(key: bytes) -> bytes:
+        lines = _split_lines(_decode_if_text(key) or "") if prose else []
+        is_prose = lines and prose.issuperset(lines)
+        return ProseKey.create(key, getattr(key, "flaw", FORMAT_FLAW)) if is_prose else key
+
+    return KeyFile(tuple(map(mark_if_prose, keys)), problem)
+
+
+def _parse_large_file(content: bytes) -> KeyFile:
     entire = content.strip()
-    if len(content) > MAX_FILE_BYTES:
-        parts = (entire, *map(bytes.strip, entire.split(b"\n", MAX_ROTATIONS)[:MAX_ROTATIONS]))
-        return KeyFile(
-            tuple(LegacyKey.create(part, LARGE_FLAW) for part in parts if len(part) >= MIN_KEY_BYTES),
-            f"it is larger than {MAX_FILE_BYTES >> 10} KiB.",
-        )
-    text = _decode_if_text(content)
+    lines = entire.split(b"\n", MAX_ROTATIONS)[:MAX_ROTATIONS]
+    parts = (entire, *(line.strip() for line in lines if b"\0" not in line))  # UTF-16 never signed by lines
+    return KeyFile(
+        tuple(LegacyKey.create(part, LARGE_FLAW) for part in parts if len(part) >= MIN_KEY_BYTES),
+        f"it is larger than {MAX_FILE_BYTES >> 10} KiB.",
+    )
+
+
+def _parse_small_file(content: bytes) -> KeyFile:
+    entire, text = content.strip(), _decode_if_text(content)
     lines = _split_lines(text or "")
     comments, key_lines = _separate_comments(lines)
 
@@ -86,7 +109,7 @@ def parse_key_file(content: bytes) -> KeyFile:
     keys = [entire] if text is None else _list_keys_below_titles(key_lines)
     problem, flaw = "", FORMAT_FLAW
     if comments and not key_lines:
-        problem, flaw = "it contains only comments, and no key.", COMMENT_FLAW
+        problem = "it contains only comments, and no key."
     elif not keys or len(keys[0]) < MIN_KEY_BYTES:
         problem = f"its key is too short. A signing key needs at least {MIN_KEY_BYTES} bytes."
         keys, flaw = [], SHORT_FLAW
@@ -95,11 +118,9 @@ def parse_key_file(content: bytes) -> KeyFile:
     if keys and text is not None:
         legacy += map(LegacyKey, _list_earlier_file_contents(text))
     for line in lines:
-        if line.isascii() and len(line) >= MIN_KEY_BYTES:  # the second release signed with no other line
-            if line in comments:
-                legacy.append(LegacyKey.create(line.encode(), COMMENT_FLAW))
-            elif _KEY_WITH_COMMENT.fullmatch(line):
-                legacy.append(LegacyKey(line.encode()))
+        could_sign = line.isascii() and len(line) >= MIN_KEY_BYTES  # in the second release
+        if could_sign and (line in comments or _KEY_WITH_COMMENT.fullmatch(line)):
+            legacy.append(LegacyKey(line.encode()))
     return KeyFile(tuple(dict.fromkeys([*keys, *legacy])), problem)
 
 
@@ -132,11 +153,10 @@ def warn_about_text_lines(keys: t.Sequence[bytes]) -> list[Reason]:
     """Return a warning if the key file has a title line, or if the key that signs looks like a sentence."""
     if any(isinstance(key, LegacyKey) and key.flaw == TITLE_FLAW for key in keys):
         text = (
-            "The signing key file starts with a title line (ordinary text), and anyone who guesses that"
-            " line can forge a backup. New backups are signed with the key below the title, but a backup"
-            " signed with the title is accepted too. Remove the title line, unless you need backups that an"
-            " earlier release signed with it. If you meant that line to be your key, put a generated key"
-            " above it."
+            "The signing key file starts with a title line (ordinary text), which is not used as a key."
+            " Backups are signed with the key below the title. Remove the title line, unless you need backups"
+            " that an earlier release signed with that line. If you meant that line to be your key, put a"
+            " generated key above it."
         )
     elif keys and keys[0].isascii() and b" " in keys[0] and PEM_HEADER.encode() not in keys[0]:
         text = (
@@ -150,12 +170,23 @@ def warn_about_text_lines(keys: t.Sequence[bytes]) -> list[Reason]:
 
 def _list_keys_below_titles(key_lines: t.Sequence[str]) -> list[bytes]:
     """Return the result of ``_list_keys``, in which the keys that contain a title only verify."""
-    keys = _list_keys(key_lines)
+    own = _list_keys(key_lines[_count_titles(key_lines) :])
+    return [*own, *(LegacyKey.create(key, TITLE_FLAW) for key in _list_keys(key_lines) if key not in own)]
+
+
+def _count_titles(key_lines: t.Sequence[str]) -> int:
+    """Return the number of lines of text above the first generated key; 0 if there is no such key."""
     rest = list(itertools.dropwhile(_TEXT_LINE.fullmatch, key_lines))
-    if not rest or len(rest[0]) < MIN_KEY_BYTES or any(PEM_HEADER in line for line in key_lines):
-        return keys
-    own = _list_keys(rest)
-    return [*own, *(LegacyKey.create(key, TITLE_FLAW) for key in keys if key not in own)]
+    has_key = rest and len(rest[0]) >= MIN_KEY_BYTES and not any(PEM_HEADER in line for line in key_lines)
+    return len(key_lines) - len(rest) if has_key else 0
+
+
+def _find_prose(lines: t.Sequence[str]) -> set[str]:
+    """Return the comments, the titles, and the headings below the line that signs."""
+    comments, key_lines = _separate_comments(lines)
+    count = _count_titles(key_lines)
+    found = {*comments, *key_lines[:count], *filter(_HEADING.fullmatch, key_lines[count + 1 :])}
+    return found.difference(key_lines[count : count + 1])
 
 
 def _list_keys(key_lines: t.Sequence[str]) -> list[bytes]:
@@ -183,10 +214,10 @@ def _list_earlier_file_contents(text: str) -> t.Iterator[bytes]:
     Every result contains a key, so none of them is easier to guess than that key.
     """
     starts = [match.end() for match in itertools.islice(_LINE_START.finditer(text), MAX_ROTATIONS)]
-    has_pem_header = PEM_HEADER in text
+    has_pem_header, prose = PEM_HEADER in text, _find_prose(_split_lines(text))
     for start in starts:
         rest = text[start:]
-        key_text = "\n".join(line for line in _split_lines(rest) if not _COMMENT.match(line) or not start)
+        key_text = "\n".join(line for line in _split_lines(rest) if line not in prose or not start)
         if len(key_text) < MIN_KEY_BYTES or (has_pem_header and PEM_HEADER not in rest):
             return
         with_line_feeds = re.sub(r"\r\n?", "\n", rest)

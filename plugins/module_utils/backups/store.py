@@ -31,6 +31,7 @@ from ..records.signed_manifest import (
     MAX_MANIFEST_BYTES,
     SignedManifest,
     SigningKeys,
+    accept_guessable_keys,
     read_restore_test_time,
 )
 from ..records.volumes import Location
@@ -94,7 +95,7 @@ class BackupStore:
         """
         if not keys or not isinstance(keys[0], key_files.LegacyKey):
             return
-        if not any(each.stored.is_signed_by(keys) for each in backups):
+        if not any(each.stored.is_signed_by(accept_guessable_keys(keys)) for each in backups):
             self.read_signing_keys(path)
 
     def _read_keys(self, path: str | None) -> tuple[SigningKeys | None, PcError | None]:
@@ -120,7 +121,10 @@ class BackupStore:
             )
 
         first = entries.pop(SIGNING_KEY_ENTRY)
-        keys = (*first.keys, *(key for entry in entries.values() for key in entry.keys))
+        found = (key for entry in (first, *entries.values()) for key in entry.keys)
+        keys = tuple(
+            sorted(found, key=lambda key: isinstance(key, key_files.ProseKey))
+        )  # the first one signs
         if not first.problem:
             return keys, None
         message = f"Cannot use entry '{SIGNING_KEY_ENTRY}' of Secret {name} as a signing key: {first.problem}"

@@ -35,6 +35,10 @@ MAX_ANNOTATION_BYTES = 250_000  # all annotations of one object together are lim
 SigningKeys = tuple[bytes, ...]
 
 
+class GuessableKey(bytes):
+    """Text that an earlier release took for a key, such as a comment. What it signed counts as unsigned."""
+
+
 @dataclass(frozen=True)
 class Signature:
     """The hash and HMAC that show that a manifest has not been changed."""
@@ -98,6 +102,10 @@ class SignedManifest:
         """Return whether one of the keys signed the manifest, whatever its schema."""
         return self.is_intact and is_valid_hmac(self.signature.hmac, self.text, keys)
 
+    def has_guessable_signature(self, keys: SigningKeys | None) -> bool:
+        """Return whether only a ``GuessableKey`` among the keys matches the signature."""
+        return not self.is_signed_by(keys) and self.is_signed_by(accept_guessable_keys(keys or ()))
+
     @cached_property
     def content(self) -> Manifest | Defect:
         """The manifest in today's form, or why it cannot be read. The signature is not checked."""
@@ -112,14 +120,16 @@ class SignedManifest:
         """Return the reason code of the first problem; empty if a key signed the manifest and it is readable.
 
         Without keys the signature cannot be checked, so a readable manifest gives ``signature_unknown``.
+        So does a signature that anyone could have made.
         """
         if defect := self._find_defect_before_conversion():
             return defect.code
-        if keys and not self.is_signed_by(keys):
+        is_signed = self.is_signed_by(keys)
+        if keys and not is_signed and not self.has_guessable_signature(keys):
             return "signature_bad"
         if isinstance(self.content, Defect):
             return self.content.code
-        return "" if keys else "signature_unknown"
+        return "" if is_signed else "signature_unknown"
 
     def _find_defect_before_conversion(self) -> Defect | None:
         if not self.is_intact:
@@ -165,8 +175,15 @@ def is_valid_hmac(signature: str, text: str, keys: SigningKeys | None) -> bool:
     """Return whether one of the keys made this signature of the text. The comparison takes constant time."""
     # ``compare_digest`` rejects strings that are not ASCII.
     return any(
-        hmac.compare_digest(compute_hmac(text, key).encode(), signature.encode()) for key in keys or ()
+        hmac.compare_digest(compute_hmac(text, key).encode(), signature.encode())
+        for key in keys or ()
+        if not isinstance(key, GuessableKey)
     )
+
+
+def accept_guessable_keys(keys: SigningKeys) -> SigningKeys:
+    """Return the keys, with an ordinary key in place of each ``GuessableKey``."""
+    return tuple(bytes(key) if isinstance(key, GuessableKey) else key for key in keys)
 
 
 def compute_key_id(key: bytes) -> str:

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A backup that an earlier release signed with the comment of its key file is still usable."""
+"""A backup that an earlier release signed with the comment of its key file is restored only with consent."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def is_signed_with(cluster, backup_id, key):
     return json.loads(data["seal.json"])["hmac"] == expected
 
 
-def test_backup_signed_with_a_key_file_comment_restores_with_a_warning_and_new_backups_use_the_key(
+def test_backup_signed_with_a_key_file_comment_restores_only_with_consent_and_new_backups_use_the_key(
     cluster, tmp_path
 ):
     path = tmp_path / "key"
@@ -35,18 +35,24 @@ def test_backup_signed_with_a_key_file_comment_restores_with_a_warning_and_new_b
     assert is_signed_with(cluster, old, COMMENT)
 
     cluster.env = {}
-    for run in (
-        cluster.play("drill", "--check", pc_backup_id=old, **key_file),
-        upgrade_runs.run_upgrade(cluster, "0.4.0", "--check", pc_backup_max_age="1d", **key_file),
-        restore_runs.run_restore(cluster, old, **key_file),
+    for reason, run in (
+        ("signature_unknown", cluster.play("drill", "--check", pc_backup_id=old, **key_file)),
+        (
+            "backup_too_old",
+            upgrade_runs.run_upgrade(cluster, "0.4.0", "--check", pc_backup_max_age="1d", **key_file),
+        ),
+        ("backup_missing", cluster.play("restore", **key_file)),
+        ("signature_unknown", restore_runs.run_restore(cluster, old, **key_file)),
     ):
-        assert run.exit_code == 0 and WARNING in run.output, run.output
+        assert run.failure()["reason"] == reason, run.output
+    run = restore_runs.run_restore(cluster, old, pc_accept_unsigned=True, **key_file)
+    assert run.exit_code == 0 and WARNING in run.output, run.output
     assert restore_runs.read_journal(cluster)["ended"] == "done"
 
     new = backup_runs.create_backup(cluster, **key_file)["id"]
     assert is_signed_with(cluster, new, KEY)
     listed = cluster.run_module("pc_backup_info", signing_key_file=str(path))
-    assert [(row["id"], row["counts"]) for row in listed["backups"]] == [(new, True), (old, True)]
+    assert [(row["id"], row["counts"]) for row in listed["backups"]] == [(new, True), (old, False)]
     assert listed["signing_keys"] == [row["key"] for row in listed["backups"]]
 
     path.write_text(f"{COMMENT}\n")

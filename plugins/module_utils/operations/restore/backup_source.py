@@ -27,6 +27,12 @@ from . import class_change, clones, manifest_objects
 from .plan import TargetClusterState
 
 MAX_NAMED_CLUSTERS = 20  # in one message
+_CAUSE_BY_SIGNATURE_CODE = {
+    "signature_bad": "it was changed or has another signing key. To use that backup, give its key in"
+    " pc_backup_signing_key_file.",
+    "signature_unknown": "only a comment or title of the key file has signed it. To restore that backup, set"
+    " pc_accept_unsigned.",
+}
 
 
 class BackupSearch(t.NamedTuple):
@@ -116,7 +122,11 @@ def find_backup(
         catalog.find_problem_code(backup, keys) == "signature_unknown" and not backup.is_data_lost
         for backup in backups
     ):
-        message += " A backup exists, but its signature cannot be checked without the signing key."
+        message += (
+            " A backup exists, but only a comment or title of the key file has signed it."
+            if keys
+            else " A backup exists, but its signature cannot be checked without the signing key."
+        )
         raise Refused("backup_missing", message, get_hint("signature_unknown"))
     if not backups and (others := _list_other_clusters(ctx, progress)):
         namespace, _slash, name = others[0].partition("/")
@@ -143,10 +153,9 @@ def _list_other_clusters(ctx: ModuleContext, progress: Progress) -> list[str]:
 def _warn_about_other_keys(newer: t.Iterable[StoredBackup], search: BackupSearch) -> list[str]:
     """Return a warning for the newest of the skipped backups that the signing key does not verify."""
     return [
-        f"signature_bad: The newer backup {backup.id} was skipped, because it was changed or has another"
-        " signing key. To use that backup, give its key in pc_backup_signing_key_file."
+        f"{code}: The newer backup {backup.id} was skipped, because {_CAUSE_BY_SIGNATURE_CODE[code]}"
         for backup in newer
-        if search.find_obstacle(backup) == "signature_bad"
+        if search.keys and (code := search.find_obstacle(backup)) in _CAUSE_BY_SIGNATURE_CODE
     ][:1]
 
 

@@ -34,7 +34,7 @@ from ...cluster.names import RETAINED_ANNOTATION
 from ...records import formats
 from ...records.journal import JOURNAL_KEY, RestoreJournal, get_journal_text, parse_journal, serialize_journal
 from ...records.names import BACKUP_ID_PATTERN, get_restore_journal_config_map_name
-from ...records.signed_manifest import compute_hmac, is_valid_hmac
+from ...records.signed_manifest import accept_guessable_keys, compute_hmac, is_valid_hmac
 
 SIGNATURE_KEY = "journal.hmac"  # the ConfigMap key for the journal's signature
 SIGNED_PREFIX = "restore "  # keeps a journal's signature from being valid for a backup manifest
@@ -175,9 +175,14 @@ class JournalSigner:
             )
             raise Refused("journal_unproven", message, UNVERIFIED_JOURNAL_HINT)
         if not is_valid_hmac(signature, SIGNED_PREFIX + journal_text, self.signing_keys):
+            cause = "a different key, or modified after it was signed"
+            if is_valid_hmac(
+                signature, SIGNED_PREFIX + journal_text, accept_guessable_keys(self.signing_keys)
+            ):
+                cause = "a comment or title of the key file, so the journal counts as unsigned"
             message = (
                 f"Cannot trust the restore journal (the saved progress of the restore) in {location}: it was"
-                " signed with a different key, or modified after it was signed."
+                f" signed with {cause}."
             )
             raise Refused("journal_unproven", message, UNVERIFIED_JOURNAL_HINT)
 

@@ -30,7 +30,7 @@ class MissingChoices(t.NamedTuple):
         reasons, texts, settings, hint = [], [], [], ""
         if self.unsigned_reason:
             reasons.append(self.unsigned_reason)
-            texts.append(f"There is no signing key to verify the backup. {UNSIGNED_TRUST_TEXT}")
+            texts.append(f"No signing key verifies the backup. {UNSIGNED_TRUST_TEXT}")
             settings.append("pc_accept_unsigned=true")
             hint = (
                 "If you have a copy of the signing key, set ``pc_backup_signing_key_file``, and start again. "

@@ -38,7 +38,7 @@ from .unfinished_update import is_scaled_in_by_operation
 
 # Reason code -> a clause that follows "Cannot use backup ID: ".
 MANIFEST_PROBLEM_MESSAGES = {
-    "signature_unknown": "there is no signing key to verify the backup manifest",
+    "signature_unknown": "no signing key verifies the backup manifest",
     "signature_bad": "the backup manifest was signed with a different key, or modified after it was signed",
     "backup_unfinished": "the backup never finished",
     "backup_unverified": "the backup was never verified by reading it back",

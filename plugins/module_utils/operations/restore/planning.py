@@ -34,7 +34,7 @@ from ...k8s.security import describe_security_context_change
 from ...records.journal import DONE, JOURNAL_KEY, CopyChoice, RestoreJournal
 from ...records.manifest import Manifest
 from ...records.names import get_restore_journal_config_map_name
-from ...records.signed_manifest import SigningKeys
+from ...records.signed_manifest import SigningKeys, accept_guessable_keys
 from ...render import settings
 from ...render.address_repair import AddressRepair
 from ...server.calls import KeyValueClient
@@ -132,9 +132,9 @@ def _read_journal_and_build_signer(
     config_map = ctx.kube.get("ConfigMap", get_restore_journal_config_map_name(ctx.name), ctx.namespace)
     data = (config_map or {}).get("data") or {}
     journal_text = data.get(JOURNAL_KEY, "")
-    accepted_unsigned_text = journal_text if ctx.params["accept_unsigned"] else ""
-
-    signer = JournalSigner(ctx.namespace, ctx.name, keys or (), accepted_unsigned_text)
+    signer = JournalSigner(ctx.namespace, ctx.name, keys or ())
+    if ctx.params["accept_unsigned"]:
+        signer = JournalSigner(ctx.namespace, ctx.name, accept_guessable_keys(keys or ()), journal_text)
     journal = signer.read_and_verify_journal(config_map) if config_map else None
     if config_map and journal and not journal.ended:
         return journal, signer, signer.warn_about_legacy_signature(config_map)
@@ -232,7 +232,7 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     warnings = (*plan.warnings, *secrets_plan.warnings, *journal_warnings)
     warnings += tuple(catalog.warn_about_legacy_signatures([backup], keys))
     warnings += tuple(schedules.warn_about_suspended_schedules(ctx))
-    if problem_code:
+    if problem_code and not keys:  # otherwise a comment has signed the backup, which has its own warning
         problem = restore_plan.MANIFEST_PROBLEM_MESSAGES[problem_code]
         message = (
             f"Backup {backup.id} is accepted because pc_accept_unsigned is set, although {problem}. The next"

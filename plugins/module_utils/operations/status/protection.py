@@ -86,7 +86,7 @@ def check_destination(
 
 def _is_usable(backup: StoredBackup, keys: SigningKeys | None) -> bool:
     return (
-        catalog.find_problem_code(backup, keys) in ("", "signature_unknown")
+        not catalog.find_problem_code(backup, keys, needs_key=bool(keys))
         and backup.manifest.level >= catalog.MIN_VERIFIED_LEVEL
         and backup.manifest.satisfies_age_limits
         and not backup.is_data_lost

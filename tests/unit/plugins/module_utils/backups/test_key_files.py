@@ -106,6 +106,31 @@ def test_pem_marker_or_short_line_of_a_key_file_is_not_accepted_as_a_key(content
     assert guesses.isdisjoint(parse_key_file(content).keys)
 
 
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp1252"])
+@pytest.mark.parametrize("line_end", ["\n", "\r\n", " \n\n"])
+@pytest.mark.parametrize(
+    "above, below",
+    [
+        (["# the key of our backups"], ["\t  # Schlüssel der Produktion", "#" * 30]),
+        (["  // the key of our backups", "; do not lose this file"], []),
+        (
+            ["Signing key of the cluster", "=" * 26],
+            ["[keys-of-earlier-years]", "The key of last year:", "-" * 30],
+        ),
+        (["# the key of our backups"], ["# padding"] * 8000),
+    ],
+    ids=["comments", "other comments", "titles", "a large file"],
+)
+def test_nothing_but_the_key_verifies_a_backup_however_the_file_is_saved(above, below, line_end, encoding):
+    key = "5f1c9a7e3b2d4086af5e6c7d8091a2b3"
+    keys, problem = parse_key_file(line_end.join([*above, key, *below, ""]).encode(encoding))
+    assert problem or keys[0] == key.encode()
+    for each in keys:
+        backup = sign_fields(MANIFEST, each)
+        has_key = key.encode() in each.replace(b"\0", b"")
+        assert backup.find_problem(keys) == ("" if has_key else "signature_unknown"), each
+
+
 class FakeKube:
     """A fake API server that stores at most one Secret."""
 
