@@ -40,7 +40,10 @@ def decode_rule(record: bytes) -> AccessRule:
 
 
 def describe_ineffective_rules(rules: t.Sequence[AccessRule], users: t.Iterable[User]) -> str:
-    """Return a sentence for each cause, with the names of its rules; empty if all rules can work."""
+    """Return a sentence for each cause, with the names of its rules; empty if every rule has some effect.
+
+    No rule isolates a client: a last will, a shared subscription or the login ``@NAME`` bypasses it.
+    """
     superusers = {(user.tenant, "User", user.name) for user in users if user.is_superuser}
     restricted = {rule.subject for rule in rules if rule.permission == "Deny"}
     names_by_cause: dict[str, list[str]] = {}

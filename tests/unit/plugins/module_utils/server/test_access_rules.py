@@ -7,6 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.reasons import get_hint
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.access_rules import (
     AccessRule,
     decode_rule,
@@ -34,6 +35,10 @@ def test_access_rule_without_effect_is_reported_by_name(change):
 def test_mqtt_access_rules_that_take_effect_cause_no_warning_about_ineffective_rules():
     rules = [RULE, replace(RULE, topic="own", permission="Allow"), replace(RULE, topic="*")]
     assert not describe_ineffective_rules(rules, USERS)
+
+
+def test_hint_offers_no_other_rules_because_any_client_can_bypass_them():
+    assert "Deny" not in get_hint("acl_ineffective") and "bypass" in get_hint("acl_ineffective")
 
 
 @pytest.mark.parametrize("record", [b"", b"\xff", b"[]", b'{"name": 1}'])
