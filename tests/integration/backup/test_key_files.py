@@ -41,7 +41,7 @@ def test_backup_signed_with_a_key_file_comment_restores_only_with_consent_and_ne
             "backup_too_old",
             upgrade_runs.run_upgrade(cluster, "0.4.0", "--check", pc_backup_max_age="1d", **key_file),
         ),
-        ("backup_missing", cluster.play("restore", **key_file)),
+        ("backup_missing", cluster.play("restore", pc_backup_id="latest", **key_file)),
         ("signature_unknown", restore_runs.run_restore(cluster, old, **key_file)),
     ):
         assert run.failure()["reason"] == reason, run.output
