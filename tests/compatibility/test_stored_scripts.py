@@ -22,6 +22,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server i
     defaults,
     duties,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.duties import MEMBER_DUTIES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.compatibility.recordings import NAME, load
@@ -65,7 +66,9 @@ def test_members_get_an_agent_with_the_same_duties_and_the_volume_guard(release,
     template = load_members(release, step)["spec"]["template"]
     assert command.list_duties(template["spec"]["containers"][0]) == stored_duties
     (server,) = render_deployment(template, can_restart=True)["spec"]["containers"]
-    assert command.list_duties(server) == ["volume-guard", *stored_duties] and "bash" not in str(server)
+    turned_off = {"log-hold", "engine-role", "member-probes"}.difference(stored_duties)
+    assert command.list_duties(server) == [name for name in MEMBER_DUTIES if name not in turned_off]
+    assert "bash" not in str(server)
     assert command.get_server_command(server) == V0_4.build_command()
 
 
