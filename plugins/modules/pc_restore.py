@@ -111,8 +111,9 @@ options:
     version_added: "0.7.0"
   accept_unsigned:
     description:
-      - Whether to accept a backup whose manifest cannot be verified because the signing key is lost. A backup
-        with a wrong signature is never accepted.
+      - Whether to accept a backup whose manifest cannot be verified because the signing key is lost, or
+        because only a comment of the key file has signed it. A backup with a wrong signature is never
+        accepted.
       - This option also lets you continue or undo a restore whose journal is unsigned even though a signing
         key exists. The journal is the progress record in the ConfigMap C(NAME-restore). Earlier versions of
         this collection did not sign it. Read the plan first, because it names every volume.

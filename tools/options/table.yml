@@ -1143,8 +1143,8 @@ variables:
       type: bool
       default: false
       description: >-
-        Accept a backup whose signature cannot be verified because the key is lost. Also continue an interrupted restore whose
-        saved progress is not signed.
+        Accept a backup whose signature cannot be verified because the key is lost, or that a comment of the key file has signed. Also continue an
+        interrupted restore whose saved progress is not signed.
     pc_backup_after:
       roles: [restore]
       type: bool

@@ -534,8 +534,9 @@ HINT_BY_CODE = {
         "subscriptions to the broker, which needs no restart."
     ),
     "acl_ineffective": (
-        "Delete the rules with the broker's HTTP API, or replace them with Deny rules for an exact user "
-        "and topic. Give devices that must not see each other's messages separate clusters."
+        "Give devices that must not see each other's messages separate clusters. No access rule isolates "
+        "them, because any client that can log in can bypass every rule. Delete the rules with the "
+        "broker's HTTP API."
     ),
     "broker_outdated": (
         "Run the ``broker`` playbook to update the broker. The playbook's plan shows whether the broker "
@@ -745,6 +746,10 @@ HINT_BY_CODE = {
     "set_immutable": (
         "Keep the current value, or deploy a new cluster under another name. To take over a StatefulSet "
         "that another tool created and keep its pod template, set ``pc_adopt`` to true."
+    ),
+    "agent_outdated": (
+        "Run the ``deploy`` playbook with the variables that the cluster has now. It restarts the members"
+        " one at a time, if all are Ready and updates are not paused. Check mode shows the plan."
     ),
     "layout_outdated": (
         "Run the ``deploy`` playbook with the variables that the cluster has now, which converts the "
@@ -1120,7 +1125,8 @@ HINT_BY_CODE = {
     ),
     "signature_unknown": (
         "Set ``pc_backup_signing_key_file`` to your saved copy of the backup signing key. If that key is "
-        "lost, a restore can use the backup unverified: set ``pc_accept_unsigned`` to true."
+        "lost, or a comment has signed the backup, a restore can use the backup unverified: set "
+        "``pc_accept_unsigned`` to true."
     ),
     "signature_bad": (
         "Set ``pc_backup_signing_key_file`` to the key that was in use when the backup was taken. If you "

@@ -116,8 +116,8 @@ argument_specs:
         default: false
       restore_accept_unsigned:
         description: >-
-          Accept a backup whose signature cannot be verified because the key is lost. Also continue an interrupted restore whose
-          saved progress is not signed.
+          Accept a backup whose signature cannot be verified because the key is lost, or that a comment of the key file has signed.
+          Also continue an interrupted restore whose saved progress is not signed.
         type: bool
         default: false
       restore_backup_after:

@@ -55,8 +55,8 @@ codes:
     meaning: |
       A stored MQTT access rule has no effect (:doc:`devices`).
     hint: >-
-      Delete the rules with the broker's HTTP API, or replace them with Deny rules for an exact user and topic. Give devices that must not see each other's
-      messages separate clusters.
+      Give devices that must not see each other's messages separate clusters. No access rule isolates them, because any client that can log in can bypass
+      every rule. Delete the rules with the broker's HTTP API.
   broker_outdated:
     meaning: |
       The managed broker is not ready, has restarted without its subscriptions, or no longer matches the members' image or number.

@@ -151,6 +151,15 @@ codes:
     hint: >-
       Keep the current value, or deploy a new cluster under another name. To take over a StatefulSet that another tool created and keep its pod template,
       set ``pc_adopt`` to true.
+  agent_outdated:
+    meaning: |
+      Warning. A member or the broker runs the :doc:`agent <architecture>` of an earlier release of this collection, and lacks the later fixes. A rollback or
+      a restore can also bring an earlier agent back.
+
+      *To confirm:* In the pod's init container ``agent``, the variable ``AGENT_RELEASE`` is missing or names an earlier release.
+    hint: >-
+      Run the ``deploy`` playbook with the variables that the cluster has now. It restarts the members one at a time, if all are Ready and updates are not
+      paused. Check mode shows the plan.
   layout_outdated:
     meaning: |
       An earlier release of this collection deployed the cluster, or created the backup from which it was restored, and ``deploy`` has not

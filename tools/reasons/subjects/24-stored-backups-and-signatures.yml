@@ -51,12 +51,13 @@ codes:
       ConfigMaps and file names.
   signature_unknown:
     meaning: |
-      The backup manifest matches its hash, but no signing key is available to verify who wrote it.
+      The backup manifest matches its hash, but no signing key verifies who wrote it. Either no key is available, or an earlier release signed the
+      manifest with a comment or title of the key file.
 
       *To confirm:* Run ``kubectl get secret NAME-backup-key``.
     hint: >-
-      Set ``pc_backup_signing_key_file`` to your saved copy of the backup signing key. If that key is lost, a restore can use the backup unverified: set
-      ``pc_accept_unsigned`` to true.
+      Set ``pc_backup_signing_key_file`` to your saved copy of the backup signing key. If that key is lost, or a comment has signed the backup, a restore
+      can use the backup unverified: set ``pc_accept_unsigned`` to true.
   signature_bad:
     meaning: |
       The backup manifest's signature matches none of the available signing keys. The backup was signed with a different key, or the manifest is forged.
@@ -77,14 +78,14 @@ codes:
       delete the Secret; the next backup creates a new key.
   signing_key_legacy:
     meaning: |
-      Warning. The signature of a backup, a restore test or a restore's saved progress is accepted, but it was not created with a proper key. An earlier
-      release of the collection used one of these as the signing key:
+      Warning. The signature of a backup, a restore test or a restore's saved progress was not created with a proper key. An earlier release of the
+      collection used one of these as the signing key:
 
-      - A comment or a title line of the key file. ``backup`` also warns about a title that has signed nothing, and about a key that looks like a sentence.
-      - A key that is too short.
-      - The key file's raw content, including its comments and text encoding.
+      - A comment or a title line of the key file. Such a signature counts as none, so a restore needs ``pc_accept_unsigned``.
+      - A key that is too short, which an attacker could guess. The signature is accepted.
+      - The key file's raw content, including its comments and text encoding. The signature is accepted.
 
-      An attacker could guess a comment or a short key, and forge such a signature.
+      ``backup`` also warns about a title that has signed nothing, and about a key that looks like a sentence.
 
       *To confirm:* The message names the backup and what signed it. Check that you expect a backup with that ID.
     hint: >-

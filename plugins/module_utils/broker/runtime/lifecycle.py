@@ -36,6 +36,7 @@ from ...engine.pod_termination import wait_until_pods_are_gone
 from ...engine.volumes import broker_pvc_act
 from ...engine.volumes.reclaim_policy import retain_volumes
 from ...k8s.client import Kube
+from ...render.agent import has_outdated_agent
 from ...server.command import has_agent
 from ...server.protocol import GrpcCall
 from ..members import Members, read_members
@@ -63,7 +64,9 @@ def describe_restart(name: str, verb: str = "restart") -> str:
 
 
 def describe_new_agent(broker: Broker | None) -> list[str]:
-    """Return the plan line for a broker that gets the agent at its next start."""
+    """Return the plan line for a broker that gets this release's agent at its next start."""
+    if broker and has_outdated_agent(broker.template["spec"]):
+        return ["replace the outdated agent in the broker's pod"]
     is_due = broker is not None and not has_agent(broker.container)
     return ["add the agent to the broker's pod, in place of any pod scripts"] if is_due else []
 
@@ -133,7 +136,7 @@ def start(ctx: ModuleContext, members: Members, prepared: PreparedStart) -> None
     with _report_outage_on_error(), scale_up_on_error(ctx, members, prepared):
         saved = ctx.waiter.retry(lambda: last_working.read(ctx, broker))
         files = ctx.waiter.retry(lambda: last_working.read_files(ctx, broker))
-        fallback = None if saved == (files, broker.template) and has_agent(broker.container) else saved
+        fallback = None if saved == (files, broker.template) and not describe_new_agent(broker) else saved
         stop(ctx.kube, broker, ctx.waiter)
         _rewind(ctx, members, prepared.rewinds)
         prepared.volume_plan.delete_unusable_pvc(ctx)
