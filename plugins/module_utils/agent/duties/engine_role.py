@@ -33,6 +33,7 @@ class EngineRole(Duty):
     """Acts only while the playbooks' key is set, so a cluster without the managed broker stays as it is."""
 
     name = ENGINE_ROLE
+    is_required = False  # the duty can act only on a server that runs
     _hurry_until = 0.0
     _has_found_leader = False
     _has_registered = False  # True once this start of the server has certainly registered

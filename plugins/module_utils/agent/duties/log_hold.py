@@ -19,13 +19,12 @@ import time
 
 from ...server.duties import LOG_HOLD
 from ...server.log_hold import REQUEST_KEY, HoldLimits
-from ..duty import Duty, Pod
+from ..duty import Duty, Pod, describe_error
 from ..grpc import CallFailed, Endpoint
 from ..peers import read_peers, read_status
 from ..rules.log_hold import GROUPS, Hold, is_requested
 from ..rules.raft_status import list_peers
 from ..snapshot_pointer import SnapshotPointer
-from ..supervisor import describe_error, start_thread
 
 TURN_SECONDS, CHECK_SECONDS = 1.0, 4.0
 
@@ -37,6 +36,7 @@ class LogHold(Duty):
     """
 
     name = LOG_HOLD
+    is_required = False  # the member's vote matters more, and ``record-guard`` stops a peer that gets a gap
 
     def __init__(self, pod: Pod, **limits: int) -> None:
         super().__init__(pod)
@@ -60,7 +60,7 @@ class LogHold(Duty):
         for hold, pointer in zip(self._holds, self._pointers):
             # Without a snapshot, the server may build one while it starts. That build must not wait.
             has_snapshot = bool(pointer.find_snapshot_id())
-            start_thread(self._serve, hold, pointer, has_snapshot)  # no FIFO is in use without its thread
+            self.start_thread(self._serve, hold, pointer, has_snapshot)  # before its FIFO is in use
             if has_snapshot:
                 pointer.lead_to_fifo(0)
 
@@ -70,7 +70,7 @@ class LogHold(Duty):
             self._has_seen_port = True
             if not self._is_on:
                 return None
-            start_thread(self._finish_builds_at_exit)
+            self.start_thread(self._finish_builds_at_exit)
         member = self.pod.connect(self.pod.settings.grpc_port)
         own, volume = read_status(member), os.statvfs(self._snapshots)
         free_percent = 100 * volume.f_bavail / volume.f_blocks if volume.f_blocks else 100

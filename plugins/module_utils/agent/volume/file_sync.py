@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import errno
 import os
+import stat
 
 
 class WritesLost(OSError):
@@ -17,17 +18,21 @@ class FileSync:
     """Syncs the files that have changed since the previous call. Not thread-safe."""
 
     def __init__(self, data_dir: str) -> None:
-        self._data_dir, self._folder = data_dir, f"{data_dir}/_rocksdb"
+        self._data_dir, self.database_folder = data_dir, f"{data_dir}/_rocksdb"
         self._versions: dict[str, tuple[int, int]] = {}  # a path -> its size and time before its last sync
         self._newest_number, self._newest_log = 0, ""
         self._signature: tuple[int, ...] = ()
         self._quiet_rounds = 0
 
+    def has_write_ahead_file(self) -> bool:
+        """Return whether the last ``sync_database`` has found that all writes go to ``database_folder``."""
+        return bool(self._newest_log)
+
     def is_unchanged(self) -> bool:
-        """Return True if ``sync_messages`` has nothing to do. That is cheaper than calling it."""
+        """Return True if ``sync_database`` has nothing to do. That is cheaper than calling it."""
         previous, self._signature = self._signature, ()
         try:
-            log, folder = os.stat(self._newest_log), os.stat(self._folder)
+            log, folder = os.stat(self._newest_log), os.stat(self.database_folder)
         except OSError:
             return False
         self._signature = log.st_size, log.st_mtime_ns, folder.st_mtime_ns
@@ -35,12 +40,12 @@ class FileSync:
         # The folder's time can be too coarse to show a second change, so some quiet rounds do not count.
         return self._quiet_rounds > 1 and self._quiet_rounds % 20 != 0
 
-    def sync_messages(self) -> None:
+    def sync_database(self) -> None:
         """Sync the write-ahead files; all files if the server's release has none.
 
         An old server has up to a hundred such files, but never returns to an earlier one.
         """
-        folder, names, self._newest_log = self._folder, [], ""  # until this sync has succeeded
+        folder, names, self._newest_log = self.database_folder, [], ""  # until this sync has succeeded
         with contextlib.suppress(FileNotFoundError):
             names = os.listdir(folder)
         logs = sorted((int(name[:-4]), name) for name in names if name[-4:] == ".log" and name[:-4].isdigit())
@@ -65,17 +70,20 @@ class FileSync:
         versions = {}
         for path in paths:
             with contextlib.suppress(FileNotFoundError):  # the server has deleted the file
-                status = os.stat(path)
+                status = os.lstat(path)
+                if not stat.S_ISREG(status.st_mode):  # opening the log hold's link would end a snapshot build
+                    continue
                 versions[path] = status.st_size, status.st_mtime_ns
                 if versions[path] != self._versions.get(path):
-                    _sync_path(path)
+                    sync_path(path)
         for folder in {os.path.dirname(path) for path in versions.keys() - self._versions.keys()}:
             with contextlib.suppress(FileNotFoundError):
-                _sync_path(folder)  # a new file is lost without its name
+                sync_path(folder)  # a new file is lost without its name
         self._versions = versions
 
 
-def _sync_path(path: str) -> None:
+def sync_path(path: str) -> None:
+    """Write a file or a folder to disk. Raise WritesLost if the storage rejects that."""
     descriptor = os.open(path, os.O_RDONLY)
     try:
         os.fdatasync(descriptor)
