@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measures what a power loss of the broker's node costs a publisher and a persistent subscriber."""
+"""Measures what a power loss costs a publisher and a persistent subscriber."""
 
 from __future__ import annotations
 
@@ -36,32 +36,37 @@ class PowerLoss(t.NamedTuple):
         )
 
 
-class _Publisher(Background):
-    """Publishes numbered messages until the connection fails."""
+class NumberWriter(Background):
+    """Passes consecutive numbers to a function, until that function fails or returns True."""
 
-    def __init__(self, connection: Connection, topic: str) -> None:
+    def __init__(self, write: t.Callable[[str], object], pause_seconds: float = PAUSE_SECONDS) -> None:
         super().__init__()
-        self._connection, self._topic = connection, topic
+        self._write, self._pause_seconds = write, pause_seconds
         self.times: list[float] = []  # of the acknowledgements
 
     def run(self) -> None:
         with contextlib.suppress(Exception):
-            while not self.stop_event.wait(PAUSE_SECONDS):
-                if self._connection.publish(self._topic, str(len(self.times))) != 0:
+            while not self.stop_event.wait(self._pause_seconds):
+                if self._write(str(len(self.times))):
                     return
                 self.times.append(time.monotonic())
 
+    def list_lost(self, stored: t.Container[str]) -> list[float]:
+        """Return when each number that is not stored was acknowledged."""
+        return [when for number, when in enumerate(self.times) if str(number) not in stored]
 
-def measure_power_loss(broker: Broker, after_seconds: float) -> PowerLoss:
-    """Publish to a new topic for this long, cut the power, and publish again."""
+
+def measure_power_loss(broker: Broker, after_seconds: float, pods: t.Sequence[str] = (POD,)) -> PowerLoss:
+    """Publish to a new topic for this long, cut the power of these pods, and publish again."""
     name = uuid.uuid4().hex[:8]
     topic = f"power/{name}"
     with contextlib.ExitStack() as stack:
         stack.enter_context(broker.connect(name, keep_session=True)).subscribe(topic)
-        publisher = stack.enter_context(_Publisher(stack.enter_context(broker.connect()), topic))
+        sender = stack.enter_context(broker.connect())
+        publisher = stack.enter_context(NumberWriter(lambda number: sender.publish(topic, number) != 0))
         wait_until(lambda: publisher.times, pause=0.01)
         time.sleep(after_seconds)
-        with unplanned.cut_power(broker.cluster, POD) as cut_at:
+        with unplanned.cut_power(broker.cluster, *pods) as cut_at:
             stack.close()
     new = {f"new-{number}" for number in range(NEW_MESSAGES)}
     with broker.connect(name, resume=True) as subscriber, broker.connect() as client:
@@ -70,7 +75,7 @@ def measure_power_loss(broker: Broker, after_seconds: float) -> PowerLoss:
         skipped = new - read_payloads(subscriber, new)
         client.subscribe(topic)  # a new subscription starts at the oldest message
         stored = read_payloads(client, new)
-    lost = [when for number, when in enumerate(publisher.times) if str(number) not in stored]
+    lost = publisher.list_lost(stored)
     lost_seconds = cut_at - min(lost, default=cut_at)
     return PowerLoss(topic, len(publisher.times), len(lost), lost_seconds, len(skipped), cut_at)
 

@@ -26,12 +26,19 @@ class MemberProbes(Duty):
     """
 
     name = MEMBER_PROBES
-    _has_caught_up = False
+    is_required = True  # a member whose port is closed must not count as started
+    _has_caught_up = _is_starting = False
+
+    def prepare(self) -> None:
+        self._is_starting = True
 
     def admit(self) -> None:
         self.wait_for_port(self.pod.settings.grpc_port)
+        self._is_starting = False
 
     def check_ready(self) -> str:
+        if self.pod.admitted.is_set() and not self.pod.server_pid:
+            return ""  # a duty waits for a later pod; see ``StoppedMember.wait``
         had_caught_up, self._has_caught_up = self._has_caught_up, False
         own = self._read_own_status()
         if get_own_id(own) is None:
@@ -53,6 +60,8 @@ class MemberProbes(Duty):
 
     def check_alive(self) -> str:
         """Object only if a restart helps. This never asks a peer."""
+        if self._is_starting:  # ``StoppedMember.wait`` can pass the startup probe before the server starts
+            return ""
         try:
             status = self.pod.connect(self.pod.settings.grpc_port).read_status(ALIVE_TIMEOUT_SECONDS)
         except NoAnswer:

@@ -16,7 +16,11 @@ import typing as t
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults
-from tests.integration.support.members.member_processes import find_server_pid_in_pod
+from tests.integration.support.members.member_processes import (
+    find_server_pid_in_pod,
+    is_wrapper,
+    list_pod_pids,
+)
 
 # The ioctl with which ext4 and xfs simulate a power loss.
 SHUT_DOWN_FILE_SYSTEM, WITHOUT_FLUSH = 0x8004587D, struct.pack("I", 2)
@@ -59,7 +63,7 @@ def delete_pods(cluster: Cluster, *pods: str) -> None:
 
 
 @contextlib.contextmanager
-def block_new_pods(cluster: Cluster, statefulset: str = NAME) -> t.Iterator[None]:
+def block_new_pods(cluster: Cluster, *statefulsets: str) -> t.Iterator[None]:
     """Let no pod be created in the namespace until the block ends."""
     scope = ("-n", cluster.namespace)
     kubectl("create", "quota", "no-pods", "--hard=pods=0", *scope)
@@ -70,7 +74,7 @@ def block_new_pods(cluster: Cluster, statefulset: str = NAME) -> t.Iterator[None
         kubectl("delete", "quota", "no-pods", *scope)
         time.sleep(1)  # the API server caches quotas
         for annotation in ("retry=now", "retry-"):  # ends the controller's back-off
-            kubectl("annotate", "statefulset", statefulset, annotation, *scope)
+            kubectl("annotate", "statefulset", *(statefulsets or [NAME]), annotation, *scope)
 
 
 @contextlib.contextmanager
@@ -84,28 +88,43 @@ def keep_members_dead(cluster: Cluster, *ordinals: int) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def cut_power(cluster: Cluster, pod: str) -> t.Iterator[float]:
-    """Drop the unsynced writes to a pod's volume, kill its server, and yield the monotonic time of that.
+def cut_power(cluster: Cluster, *pods: str) -> t.Iterator[float]:
+    """Drop the unsynced writes to the pods' volumes, kill their servers, and yield the monotonic time.
 
-    After the block, a new pod mounts the volume again and becomes Ready.
+    After the block, new pods mount the volumes again and become Ready.
     """
-    pid = find_server_pid_in_pod(cluster, pod)
-    assert pid, f"pod {pod} has no server process"
-    with expect_restart(cluster, pod), block_new_pods(cluster, pod.rpartition("-")[0]):
-        volume = os.open(f"/proc/{pid}/root/robustmq/data", os.O_RDONLY)
-        number = os.fstat(volume).st_dev
-        device = pathlib.Path(f"/sys/dev/block/{os.major(number)}:{os.minor(number)}").resolve().name
-        os.kill(pid, signal.SIGSTOP)
+    servers = [find_server_pid_in_pod(cluster, pod) or 0 for pod in pods]
+    assert all(servers), f"one of the pods {pods} has no server process"
+    processes = [*(pid for pod in pods for pid in _list_agent_pids(cluster, pod)), *servers]
+    statefulsets = {pod.rpartition("-")[0] for pod in pods}
+    with expect_restart(cluster, *pods), block_new_pods(cluster, *statefulsets):
+        volumes = [os.open(f"/proc/{pid}/root/robustmq/data", os.O_RDONLY) for pid in servers]
+        numbers = [os.fstat(volume).st_dev for volume in volumes]
+        devices = [
+            pathlib.Path(f"/sys/dev/block/{os.major(n)}:{os.minor(n)}").resolve().name for n in numbers
+        ]
+        for pid in processes:
+            os.kill(pid, signal.SIGSTOP)
         cut_at = time.monotonic()
-        fcntl.ioctl(volume, SHUT_DOWN_FILE_SYSTEM, WITHOUT_FLUSH)
-        os.close(volume)
-        with contextlib.suppress(ProcessLookupError):  # the broker's agent kills a server that cannot sync
-            os.kill(pid, signal.SIGKILL)
-        kubectl("delete", "pod", pod, "-n", cluster.namespace, "--now")
+        for volume in volumes:
+            fcntl.ioctl(volume, SHUT_DOWN_FILE_SYSTEM, WITHOUT_FLUSH)
+            os.close(volume)
+        for pid in processes:
+            with contextlib.suppress(ProcessLookupError):  # a server ends with its agent
+                os.kill(pid, signal.SIGKILL)
+        kubectl("delete", "pod", *pods, "-n", cluster.namespace, "--now")
         wait_until(
-            lambda: not any(pathlib.Path("/sys/fs").glob(f"*/{device}")), message="the volume stays mounted"
+            lambda: not any(any(pathlib.Path("/sys/fs").glob(f"*/{device}")) for device in devices),
+            message="a volume stays mounted",
         )
         yield cut_at
+
+
+def _list_agent_pids(cluster: Cluster, pod: str) -> t.Iterator[int]:
+    for pid in list_pod_pids(cluster, pod):
+        with contextlib.suppress(OSError):
+            if is_wrapper(pathlib.Path(f"/proc/{pid}/cmdline").read_bytes()):
+                yield pid
 
 
 def wait_for_probe_message(cluster: Cluster, pod: str, text: str) -> None:
