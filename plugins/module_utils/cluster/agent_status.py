@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+from dataclasses import replace
 
 from ..agent.settings import PORT, STATUS_PATH
 from ..base.aliases import Object
@@ -13,8 +14,11 @@ from ..base.redact import format_safe_excerpt
 from ..base.untrusted import parse_json_object
 from ..k8s.client import Kube
 from ..k8s.objects import get_true_condition_types
+from ..server import missing_records
 from ..server.broker_volume import SYNC_STALLED, VOLUME_DELETED, VOLUME_FULL
 from ..server.command import has_agent
+from ..server.duties import RECORD_GUARD
+from .content import explain_damaged_groups
 from .model import Reason
 
 TIMEOUT_SECONDS = 4.0
@@ -48,16 +52,36 @@ def check_agent(kube: Kube, ordinal: int | None, pod: Object) -> list[Reason]:
     if ordinal is None:  # the broker's NetworkPolicy does not admit the API server's proxy
         kube.pod_router.routes.needs_port_forward.setdefault(key, True)
     try:
-        reply = kube.proxy(
-            namespace, name, PORT, STATUS_PATH, max_bytes=MAX_REPLY_BYTES, timeout_seconds=TIMEOUT_SECONDS
-        )
+        body = _read_status(kube, namespace, name)
     except (Forbidden, Unreachable) as error:
         # Other findings explain a missing permission, a blocked path and a pod that is not Ready.
         is_blocked = isinstance(error, Forbidden) or (key, PORT) in kube.pod_router.routes.inconclusive
         if is_blocked or "Ready" not in get_true_condition_types(pod):
             return []
         return parse_status_reply(name, ordinal, b"")
-    return parse_status_reply(name, ordinal, reply.body)
+    return parse_status_reply(name, ordinal, body)
+
+
+def read_damaged_groups(kube: Kube, namespace: str, pod_name: str) -> tuple[str, ...]:
+    """Return the raft groups in which a member's agent reports missing records; none without a reply."""
+    try:
+        duties = _parse_duties(_read_status(kube, namespace, pod_name, retry=False))
+    except (Forbidden, Unreachable):
+        return ()
+    return missing_records.parse_problem(str((duties or {}).get(RECORD_GUARD)))
+
+
+def _read_status(kube: Kube, namespace: str, pod_name: str, retry: bool = True) -> bytes:
+    limits: Object = {"max_bytes": MAX_REPLY_BYTES, "timeout_seconds": TIMEOUT_SECONDS}
+    return kube.proxy(namespace, pod_name, PORT, STATUS_PATH, retry=retry, **limits).body
+
+
+def _parse_duties(body: bytes) -> Object | None:
+    """Return each duty's problem; None if the body is not an agent's status."""
+    with contextlib.suppress(ValueError):
+        if isinstance(duties := parse_json_object(body).get("duties"), dict):
+            return duties
+    return None
 
 
 def parse_status_reply(pod_name: str, ordinal: int | None, body: bytes) -> list[Reason]:
@@ -65,25 +89,25 @@ def parse_status_reply(pod_name: str, ordinal: int | None, body: bytes) -> list[
 
     :param ordinal: None for the broker.
     """
-    duties = None
-    with contextlib.suppress(ValueError):
-        duties = parse_json_object(body).get("duties")
-    if not isinstance(duties, dict):
+    duties = _parse_duties(body)
+    if duties is None:
         text = f"The agent in pod {pod_name} does not report whether its duties work."
         return [Reason("duty_failed", text, ordinal)]
     return [_explain(pod_name, ordinal, duty, str(problem)) for duty, problem in duties.items() if problem]
 
 
 def build_volume_finding(code: str, pod_name: str, detail: str = "") -> Reason:
-    """Return the finding for a state of the broker's volume."""
+    """Return the finding for a state of a server's volume."""
     text = _TEXT_BY_CODE[code].format(pod=pod_name, detail=format_safe_excerpt(detail))
     return Reason(code, text, hint=_HINT_BY_CODE.get(code, ""))
 
 
 def _explain(pod_name: str, ordinal: int | None, duty: str, problem: str) -> Reason:
     code, _colon, detail = problem.partition(": ")
-    if ordinal is None and code in _TEXT_BY_CODE:
-        return build_volume_finding(code, pod_name, detail)
+    if code == SYNC_STALLED or (ordinal is None and code in _TEXT_BY_CODE):
+        return replace(build_volume_finding(code, pod_name, detail), member=ordinal)
+    if ordinal is not None and (groups := missing_records.parse_problem(problem)):
+        return explain_damaged_groups(ordinal, groups)
     text = (
         f"The duty {format_safe_excerpt(duty)} of the agent in pod {pod_name} does not work:"
         f" {format_safe_excerpt(problem)}"

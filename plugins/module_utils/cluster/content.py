@@ -17,6 +17,7 @@ from ..base.redact import sanitize_line
 from ..base.untrusted import try_parse_record
 from ..records.annotations import SnapshotInstalls
 from ..records.formats import serialize_record
+from ..server import missing_records
 from ..server.content import RecordComparison
 from ..server.metrics import RaftGroupView
 from ..server.profiles import (
@@ -208,13 +209,23 @@ def find_members_with_unverified_records(observation: Observation) -> t.Iterator
             yield Reason("content_unknown", text, member.ordinal)
 
         if groups := _list_groups_missing_records(member, observation):
-            defect, effect = SNAPSHOT_DEFECT_DESCRIPTIONS[SNAPSHOT_EMPTY]
-            text = (
-                f"Member {member.ordinal} caught up from a raft snapshot in raft group(s)"
-                f" {', '.join(groups)}. On this server version a snapshot {defect}, so the member {effect}."
-                " Comparing the member with the others may not reveal all of the missing records."
-            )
-            yield Reason("filled_by_snapshot", text, member.ordinal)
+            yield explain_damaged_groups(member.ordinal, groups, member.is_kept_stopped)
+
+
+def explain_damaged_groups(ordinal: int, groups: t.Iterable[str], is_kept_stopped: bool = False) -> Reason:
+    """Return the finding for a member that has needed an empty raft snapshot in these groups."""
+    defect, effect = SNAPSHOT_DEFECT_DESCRIPTIONS[SNAPSHOT_EMPTY]
+    consequence = (
+        "The member's agent keeps the server stopped while the other members have a quorum."
+        if is_kept_stopped
+        else "Comparing the member with the others may not reveal all of the missing records."
+    )
+    text = (
+        f"Member {ordinal} fell so far behind that it needed a raft snapshot in raft group(s)"
+        f" {', '.join(groups)}. On this server version a snapshot {defect}, so the member {effect}."
+        f" {consequence}"
+    )
+    return Reason(missing_records.CODE, text, ordinal)
 
 
 def has_all_records(member: Member, observation: Observation) -> bool | None:
@@ -364,18 +375,19 @@ def warn_about_differing_offsets(observation: Observation) -> t.Iterator[Reason]
 def _list_groups_missing_records(member: Member, observation: Observation) -> list[str]:
     """Return the member's damaged raft groups; empty if they contain only consumer offsets."""
     groups = _list_damaged_groups(member, observation)
-    return [] if all(group.startswith("offset_") for group in groups) else groups
+    return [] if all(map(missing_records.has_only_offsets, groups)) else groups
 
 
 def _list_damaged_groups(member: Member, observation: Observation) -> list[str]:
     """Return the raft groups in which the member installed an empty snapshot.
 
-    This includes earlier installs that an annotation on the StatefulSet lists.
+    This includes earlier installs that an annotation on the StatefulSet lists, or that the agent reports.
     """
     if observation.snapshot_behavior.completeness != SNAPSHOT_EMPTY:
         return []
     recorded = _parse_snapshot_installs_annotation(observation).get(member.pvc.uid, []) if member.pvc else []
-    return sorted({*_list_groups_with_installed_snapshot(member, observation.snapshot_behavior), *recorded})
+    installed = _list_groups_with_installed_snapshot(member, observation.snapshot_behavior)
+    return sorted({*installed, *recorded, *member.damaged_groups})
 
 
 def _parse_snapshot_installs_annotation(observation: Observation) -> dict[str, list[str]]:

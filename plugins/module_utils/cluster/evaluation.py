@@ -69,11 +69,9 @@ def evaluate_health(observation: Observation, limits: HealthLimits) -> Health:
         *warn_if_records_not_compared(observation),
         *warn_about_differing_offsets(observation),
     ]
-    unverified = find_members_with_unverified_records(observation)
-    if limits.require_verified_content:
-        reasons += unverified
-    else:
-        warnings += unverified
+    stopped = {member.ordinal for member in observation.members if member.is_kept_stopped}
+    for reason in find_members_with_unverified_records(observation):
+        (reasons if limits.require_verified_content or reason.member in stopped else warnings).append(reason)
 
     if is_each_member_its_own_empty_cluster(observation):
         text = (

@@ -36,8 +36,9 @@ def find_health_problems(
     if not observation.read_errors and (observation.ready_endpoints is None or observation.pdbs is None):
         yield Reason("unknown_fact", "Could not read the cluster's Services or PodDisruptionBudgets.")
     for member in observation.members:
-        yield from _check_pod(member, observation.events)
-        yield from _check_member_responses(member, observation)
+        if not member.is_kept_stopped:  # the finding about its records explains that
+            yield from _check_pod(member, observation.events)
+            yield from _check_member_responses(member, observation)
         yield from _check_node(member, observation)
         yield from _check_member_receives_service_traffic(member, observation, sts.name)
         yield from _check_pvc(member, observation, sts, min_free_percent)

@@ -19,6 +19,8 @@ from ..server.command import DUTY_BY_PROBE_SCRIPT
 from ..server.profiles import Profile
 
 UPGRADE, ROLLBACK = "upgrade", "rollback"  # the checks of a trial with two images
+# These duties need at most the raft status and the raft keys, without which no playbook works either.
+_DUTIES_FOR_ANY_IMAGE = (duties.VOLUME_GUARD, duties.RECORD_GUARD, duties.MEMBER_SYNC)
 # The server's records carry no version, so these duties run only on releases whose formats are known.
 _DUTIES_THAT_WRITE_RECORDS = (
     duties.ENGINE_ROLE,
@@ -77,7 +79,7 @@ class ImageFacts(t.NamedTuple):
 
     def explain_unusable_duty(self, image: str, duty: str) -> str:
         """Return a sentence that says why an image must not have a duty of the agent; empty if it may."""
-        if duty == duties.VOLUME_GUARD:  # it needs nothing from the server
+        if duty in _DUTIES_FOR_ANY_IMAGE:
             return ""
         if record := self.find_record(image):
             checks = [duty, *(script for script, each in DUTY_BY_PROBE_SCRIPT.items() if each == duty)]

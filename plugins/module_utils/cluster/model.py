@@ -48,6 +48,7 @@ class Pod:
     stop_delay_seconds: int = 0  # how long a sleep in the preStop handler keeps the server running
     has_log_hold: bool = False
     has_volume_guard: bool = False
+    has_record_guard: bool = False
     may_start_empty: bool = False  # the pod has the guard's permit
 
     @property
@@ -154,6 +155,13 @@ class Member:
     alive: ProbeResult
     raft: t.Mapping[str, RaftGroupView] | None  # by raft group; None if the raft status could not be read
     raft_error: ProbeResult
+    # The raft groups in which its agent reports missing records. Read only while a member does not answer.
+    damaged_groups: tuple[str, ...] = ()
+
+    @property
+    def is_kept_stopped(self) -> bool:
+        """Whether the member's agent does not start the server, because records are missing."""
+        return bool(self.damaged_groups) and self.raft is None
 
 
 @dataclass(frozen=True)

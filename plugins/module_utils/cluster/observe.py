@@ -25,6 +25,7 @@ from ..server.metrics import ProbeResult, RaftGroupView
 from ..server.profiles import DEFAULT_SNAPSHOT_BEHAVIOR, INTERNAL_KEY_PREFIX, Profile
 from . import content, next_pod, node_search, scheduling
 from . import views as cluster_views
+from .agent_status import read_damaged_groups
 from .content import ComparableMembers
 from .held_logs import compute_room_by_group
 from .members import find_member, find_orphaned_pods, predict_pod_revision
@@ -260,6 +261,8 @@ class Observer:
             self._build_member(ordinal, pod, pvcs.get(ordinal), queries.get(ordinal))
             for ordinal, pod in pods.items()
         )
+        if not all(member.raft for member in members):  # only then can an agent have stopped its server
+            members = tuple(pool.map(self._add_damaged_groups, members))
 
         existing_pods = owned_pods if statefulset else find_orphaned_pods(pod_list.items, self.name)
         foreign_pods = [
@@ -536,6 +539,16 @@ class Observer:
         alive = _parse_health_reply(queries.alive.result(), metrics.parse_liveness_reply)
         raft, raft_error = queries.raft.result()
         return Member(ordinal, member_id, pod, pvc, ready, alive, raft, raft_error)
+
+    def _add_damaged_groups(self, member: Member) -> Member:
+        pod = member.pod
+        if not (pod and pod.has_record_guard and pod.container_running) or pod.terminating:
+            return member
+        if (
+            member.raft is None and member.raft_error.reason == "no_answer"
+        ):  # the agent would not answer either
+            return member
+        return replace(member, damaged_groups=read_damaged_groups(self.kube, self.namespace, pod.name))
 
     def _query_health_endpoint(
         self, pod_name: str, path: str | None, timeout_seconds: float | None

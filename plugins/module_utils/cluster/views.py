@@ -21,7 +21,7 @@ from ..k8s.event_messages import get_event_timestamp
 from ..k8s.objects import get_container_status, get_owner_uids, get_true_condition_types
 from ..k8s.selectors import matches_selector
 from ..server.command import list_duties
-from ..server.duties import LOG_HOLD, MEMBER_PROBES
+from ..server.duties import LOG_HOLD, MEMBER_PROBES, RECORD_GUARD
 from ..server.profiles import Profile, find_server_container
 from . import volume_guard
 from .model import DisruptionBudget, Event, Node, Pod, Pvc, PvcMount, Reason, StatefulSetView, VolumeUsage
@@ -224,6 +224,7 @@ def parse_pod(pod: Object, container_name: str) -> Pod:
         stop_delay_seconds=_parse_stop_delay_seconds(container),
         has_log_hold=LOG_HOLD in list_duties(container),
         has_volume_guard=is_guarded,
+        has_record_guard=RECORD_GUARD in list_duties(container),
         may_start_empty=volume_guard.has_permit(pod),
     )
 

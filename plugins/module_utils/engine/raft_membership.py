@@ -123,9 +123,9 @@ def find_missing_data_on_other_members(ordinal: int, observation: Observation) -
 def find_problems_caused_by_offline_members(observation: Observation, health: Health) -> list[Reason]:
     """Return the health problems that are caused by members that are offline on purpose.
 
-    A member is offline on purpose if the ``fence`` playbook stopped it, or if it has a terminating PVC and no
-    pod. This happens, for example, when two of five members are lost. These problems cannot be fixed until
-    the current member replacement has ended.
+    A member is offline on purpose if the ``fence`` playbook or its agent stopped it, or if it has a
+    terminating PVC and no pod. This happens, for example, when two of five members are lost. These problems
+    cannot be fixed until the current member replacement has ended.
     """
     offline_ordinals = {
         member.ordinal
@@ -133,7 +133,9 @@ def find_problems_caused_by_offline_members(observation: Observation, health: He
         if member.pod is None and member.pvc and member.pvc.terminating
     }
     offline_ordinals |= {
-        member.ordinal for member in observation.members if is_stopped_by_fence_playbook(member, observation)
+        member.ordinal
+        for member in observation.members
+        if member.is_kept_stopped or is_stopped_by_fence_playbook(member, observation)
     }
     return [
         reason

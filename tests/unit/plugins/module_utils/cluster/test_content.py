@@ -19,7 +19,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import RaftGroupView
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import (
+    ProbeResult,
+    RaftGroupView,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
     SNAPSHOT_COMPLETE,
     SNAPSHOT_EMPTY,
@@ -454,6 +457,24 @@ def test_missing_records_message_names_the_raft_group_and_key_prefixes(prefixes:
     (reason,) = content.find_record_differences(dataclasses.replace(state, profile="v0_4"))
     assert mentions(reason.message, "pc-3", 7, 100, *MENTIONS_BY_PREFIXES[prefixes])
     assert ("metadata_0" in reason.message) == ("metadata_0" in MENTIONS_BY_PREFIXES[prefixes])
+
+
+@pytest.mark.parametrize("is_running", [False, True], ids=["kept stopped", "needed for the quorum"])
+def test_member_whose_agent_reports_missing_records_is_named_and_is_no_source_of_a_copy(
+    is_running: bool,
+) -> None:
+    state = build_compared_members(SNAPSHOT_EMPTY, None)
+    *others, third = state.members
+    assert third.pod is not None
+    third = dataclasses.replace(third, damaged_groups=("data_0",))
+    if not is_running:
+        pod = dataclasses.replace(third.pod, ready=False, startup_grace_seconds=3600)
+        third = dataclasses.replace(third, pod=pod, raft=None, raft_error=ProbeResult(False, "port_closed"))
+    state = dataclasses.replace(state, members=(*others, third))
+    health = evaluation.evaluate_health(state, HealthLimits(require_verified_content=False))
+    assert [(r.code, r.member) for r in health.reasons] == [("filled_by_snapshot", 3)] * (not is_running)
+    assert ("filled_by_snapshot" in [r.code for r in health.concerns]) == is_running
+    assert content.has_all_records(third, state) is False
 
 
 def add_installs_annotation(state: Observation, annotation: str) -> Observation:

@@ -1,0 +1,104 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A member that is missing records stays away from the broker, until ``replace_member`` has repaired it."""
+
+import pytest
+
+from tests.integration.log_hold.support import assert_members_complete, write_entries
+from tests.integration.support.cluster import NAME, kubectl
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members import faults, unplanned
+from tests.integration.support.members.member_processes import find_server_pid
+from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.integration.support.playbooks.restore_runs import run_restore
+from tests.real.support.broker import ManagedBroker
+
+from .support import wait_for_payloads
+
+pytestmark = pytest.mark.long
+
+CODE = "filled_by_snapshot"
+
+
+def deploy(members):
+    members.play_successfully("deploy", pc_log_hold=False)
+    return ManagedBroker.deploy(members)
+
+
+def wait_until_kept_stopped(members, ordinal):
+    def list_problems():
+        reasons = members.probe_health()["reasons"]
+        return [(each["code"], each["member"]) for each in reasons if each["member"] is not None]
+
+    wait_until(
+        list_problems, lambda found: found == [(CODE, ordinal)] and not find_server_pid(members, ordinal), 180
+    )
+
+
+def miss_entries_while_suspended(members, ordinal):
+    with faults.suspend_until_log_is_purged(members, ordinal, 1, ["metadata_0"]):
+        write_entries(members)
+
+
+@pytest.mark.core
+def test_member_that_returns_too_late_never_starts_and_is_repaired_from_a_snapshot(members):
+    broker = deploy(members)
+    with unplanned.keep_members_dead(members, 1):
+        wait_until(lambda: 1 not in members.wait_for_leaders().values(), seconds=120)
+        with broker.connect("device", keep_session=True) as device:
+            device.publish_until_accepted("commands", "first")
+            device.subscribe("commands")
+            wait_for_payloads(device, [("commands", "first")])
+        write_entries(members, ["data_0"])
+    wait_until_kept_stopped(members, 1)
+    assert unplanned.read_container(members, f"{NAME}-1")["restartCount"] == 0
+    failure = members.play("status", pc_must_pass=True, pc_min_free_percent=0)
+    assert failure.failure()["reason"] == CODE and "pc_ordinal=1" in failure.output
+    with broker.connect() as sender, broker.connect("device", resume=True) as device:
+        sender.publish_until_accepted("commands", "second")
+        wait_for_payloads(device, [("commands", "second")])
+
+    unplanned.delete_pods(members, f"{NAME}-3")  # with OrderedReady, that needs a Ready member 1
+    wait_until_kept_stopped(members, 1)
+    assert "the server starts" not in kubectl("logs", f"{NAME}-1", "-n", members.namespace)
+    backup = create_backup(members)
+    assert backup["member"] != 1
+
+    members.play_successfully("replace_member", pc_ordinal=1)
+    assert_members_complete(members)
+    run = run_restore(members, backup["id"])
+    assert run.exit_code == 0, run.output
+    assert_members_complete(members)
+
+
+def test_two_members_without_records_keep_a_quorum_and_are_repaired_without_snapshots(members):
+    members.has_default_probes = False
+    broker = deploy(members)
+    miss_entries_while_suspended(members, 3)
+    wait_until_kept_stopped(members, 3)
+    with faults.suspend_members(members, 2):
+        wait_until(lambda: find_server_pid(members, 3), seconds=120)
+        members.write_key("quorum")
+        write_entries(members)
+        wait_until(lambda: is_purged_for(members, 2))
+    wait_until(
+        lambda: [bool(find_server_pid(members, each)) for each in (2, 3)].count(True) == 1, seconds=120
+    )
+    broker.assert_delivers()
+
+    for _member in range(2):
+        reasons = wait_until(
+            lambda: [each for each in members.probe_health()["reasons"] if is_stopped(each)], seconds=120
+        )
+        members.play_successfully("replace_member", pc_ordinal=reasons[0]["member"], pc_fill="files")
+    assert_members_complete(members)
+    broker.assert_delivers()
+
+
+def is_purged_for(members, ordinal):
+    metrics = members.read_raft_metrics(1)["metadata_0"]
+    return metrics["purged"]["index"] > metrics["replication"][str(ordinal)]["index"]
+
+
+def is_stopped(reason):
+    return reason["code"] == CODE and "keeps the server stopped" in reason["message"]
