@@ -26,13 +26,13 @@ def deploy(members):
 
 
 def wait_until_kept_stopped(members, ordinal):
-    def list_problems():
-        reasons = members.probe_health()["reasons"]
-        return [(each["code"], each["member"]) for each in reasons if each["member"] is not None]
+    """Wait until that is the member's only problem, and the other members have their leaders."""
 
-    wait_until(
-        list_problems, lambda found: found == [(CODE, ordinal)] and not find_server_pid(members, ordinal), 180
-    )
+    def is_settled(reasons):
+        codes = [each["code"] for each in reasons if each["member"] == ordinal or each["code"] == "no_leader"]
+        return codes == [CODE] and not find_server_pid(members, ordinal)
+
+    wait_until(lambda: members.probe_health()["reasons"], is_settled, 240)
 
 
 def miss_entries_while_suspended(members, ordinal):
@@ -81,16 +81,12 @@ def test_two_members_without_records_keep_a_quorum_and_are_repaired_without_snap
         members.write_key("quorum")
         write_entries(members)
         wait_until(lambda: is_purged_for(members, 2))
-    wait_until(
-        lambda: [bool(find_server_pid(members, each)) for each in (2, 3)].count(True) == 1, seconds=120
-    )
-    broker.assert_delivers()
-
-    for _member in range(2):
-        reasons = wait_until(
-            lambda: [each for each in members.probe_health()["reasons"] if is_stopped(each)], seconds=120
-        )
-        members.play_successfully("replace_member", pc_ordinal=reasons[0]["member"], pc_fill="files")
+    for ordinal in (2, 3):
+        wait_until_kept_stopped(members, ordinal)
+        broker.assert_delivers(f"while-{ordinal}-is-stopped")
+        run = members.play("replace_member", pc_ordinal=ordinal, pc_fill="files")
+        is_next_advised = run.exit_code and run.failure()["reason"] == CODE and "pc_ordinal=3" in run.output
+        assert is_next_advised if ordinal == 2 else not run.exit_code, run.output
     assert_members_complete(members)
     broker.assert_delivers()
 
@@ -98,7 +94,3 @@ def test_two_members_without_records_keep_a_quorum_and_are_repaired_without_snap
 def is_purged_for(members, ordinal):
     metrics = members.read_raft_metrics(1)["metadata_0"]
     return metrics["purged"]["index"] > metrics["replication"][str(ordinal)]["index"]
-
-
-def is_stopped(reason):
-    return reason["code"] == CODE and "keeps the server stopped" in reason["message"]
