@@ -386,8 +386,21 @@ def _list_damaged_groups(member: Member, observation: Observation) -> list[str]:
     if observation.snapshot_behavior.completeness != SNAPSHOT_EMPTY:
         return []
     recorded = _parse_snapshot_installs_annotation(observation).get(member.pvc.uid, []) if member.pvc else []
-    installed = _list_groups_with_installed_snapshot(member, observation.snapshot_behavior)
+    installed = set(_list_groups_with_installed_snapshot(member, observation.snapshot_behavior))
+    if len(observation.members) > 1 and all(each.raft for each in observation.members):
+        installed = {group for group in installed if not _is_install_shared(group, observation)}
     return sorted({*installed, *recorded, *member.damaged_groups})
+
+
+def _is_install_shared(group: str, observation: Observation) -> bool:
+    """Return whether all members that answer show the same installed snapshot.
+
+    The sender of a snapshot never does. So such members run on copies of one volume, and their records agree.
+    """
+    views = [member.raft[group] for member in observation.members if member.raft and group in member.raft]
+    return len({view.purged for view in views}) == 1 and all(
+        has_installed_leader_snapshot(view, observation.snapshot_behavior) for view in views
+    )
 
 
 def _parse_snapshot_installs_annotation(observation: Observation) -> dict[str, list[str]]:
@@ -421,6 +434,7 @@ def build_snapshot_installs_annotation(observation: Observation) -> str | None:
             for group, view in (member.raft or {}).items()
             if has_installed_leader_snapshot(view, observation.snapshot_behavior)
             and (view.snapshot or 0) >= (view.purged or 0)
+            and not _is_install_shared(group, observation)
         }
         if groups := installed.union(recorded.get(member.pvc.uid, ())):
             current[member.pvc.uid] = sorted(groups)

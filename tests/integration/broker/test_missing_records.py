@@ -5,6 +5,7 @@
 import pytest
 
 from tests.integration.log_hold.support import assert_members_complete, write_entries
+from tests.integration.membership.support import delete_member_volumes, stop_all_members
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults, unplanned
@@ -18,6 +19,7 @@ from .support import wait_for_payloads
 pytestmark = pytest.mark.long
 
 CODE = "filled_by_snapshot"
+ENTRIES = 1800  # the first few hundred may wait in a suspended member's socket, and still arrive
 
 
 def deploy(members):
@@ -37,7 +39,7 @@ def wait_until_kept_stopped(members, ordinal):
 
 def miss_entries_while_suspended(members, ordinal):
     with faults.suspend_until_log_is_purged(members, ordinal, 1, ["metadata_0"]):
-        write_entries(members)
+        write_entries(members, count=ENTRIES)
 
 
 @pytest.mark.core
@@ -79,7 +81,7 @@ def test_two_members_without_records_keep_a_quorum_and_are_repaired_without_snap
     with faults.suspend_members(members, 2):
         wait_until(lambda: find_server_pid(members, 3), seconds=120)
         members.write_key("quorum")
-        write_entries(members)
+        write_entries(members, count=ENTRIES)
         wait_until(lambda: is_purged_for(members, 2))
     for ordinal in (2, 3):
         wait_until_kept_stopped(members, ordinal)
@@ -94,3 +96,16 @@ def test_two_members_without_records_keep_a_quorum_and_are_repaired_without_snap
 def is_purged_for(members, ordinal):
     metrics = members.read_raft_metrics(1)["metadata_0"]
     return metrics["purged"]["index"] > metrics["replication"][str(ordinal)]["index"]
+
+
+def test_recover_from_a_marked_volume_as_the_only_survivor_ends_the_mark(members):
+    members.has_default_probes = False  # they would end the freeze
+    broker = deploy(members)
+    members.write_key("saved", "value")
+    miss_entries_while_suspended(members, 3)
+    wait_until_kept_stopped(members, 3)
+    stop_all_members(members)
+    delete_member_volumes(members, 1, 2)
+    members.play_successfully("recover", pc_confirm=NAME, pc_survivor=3)
+    assert members.wait_until_healthy()["healthy"] and members.list_values(3, "saved") == ["value"]
+    broker.assert_delivers()

@@ -31,7 +31,8 @@ from ..volume.folder_watch import watch_folder
 PEER_SECONDS = 3.0  # a new pod's network can block its first calls
 CHECK_SECONDS, HURRY_SECONDS = 5.0, 0.05
 CATCH_UP_SECONDS = 2.0
-KEY_PREFIX, ACCEPTED = "placement-center", "accepted"  # a mark's name completes the key
+# The key is a mark's name. A restore checks the keys by their first character, and no other key has the dot.
+ACCEPTED = "accepted"
 
 
 class RecordGuard(Duty):
@@ -69,7 +70,7 @@ class RecordGuard(Duty):
         if self._report_marks(member):
             return self._stop_if_others_have_quorum(own)
         for name in self._marks.list_copied():
-            Leaders([member.address]).find(METADATA).write_key(KEY_PREFIX + name, ACCEPTED)
+            Leaders([member.address]).find(METADATA).write_key(name, ACCEPTED)
             self._marks.remove(name)
         self._wait_for_snapshot()
         return HURRY_SECONDS
@@ -101,7 +102,7 @@ class RecordGuard(Duty):
         """Remove the marks that this member knows as accepted, and return whether any is left."""
         for name in self._marks.list_own():
             with contextlib.suppress(CallFailed):
-                if member and member.read_key(KEY_PREFIX + name) == ACCEPTED:
+                if member and member.read_key(name) == ACCEPTED:
                     self._marks.remove(name)
         groups = self._marks.list_own().values()
         self.set_problem(format_problem(groups) if groups else "")

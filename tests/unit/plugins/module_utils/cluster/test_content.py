@@ -477,6 +477,20 @@ def test_member_whose_agent_reports_missing_records_is_named_and_is_no_source_of
     assert content.has_all_records(third, state) is False
 
 
+@pytest.mark.parametrize("answering", [3, 1])
+def test_members_on_copies_of_one_volume_with_an_installed_snapshot_are_not_marked(answering: int) -> None:
+    state = add_installs_annotation(build_compared_members(SNAPSHOT_EMPTY, EQUAL_RECORDS), "{}")
+    members = tuple(
+        dataclasses.replace(
+            m, raft={"metadata_0": build_purged_log_view(m.id, purged=4900)} if m.id <= answering else None
+        )
+        for m in state.members
+    )
+    state = dataclasses.replace(state, members=members)
+    assert content.build_snapshot_installs_annotation(state) is None
+    assert content.has_all_records(members[0], state) == (answering == 3)
+
+
 def add_installs_annotation(state: Observation, annotation: str) -> Observation:
     """Return the observation with this annotation, and with a PVC of its own for each member."""
     assert state.sts is not None
