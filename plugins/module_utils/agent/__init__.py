@@ -19,7 +19,9 @@ if t.TYPE_CHECKING:
     from .duties import log_hold as log_hold
     from .duties import lost_writes as lost_writes
     from .duties import member_probes as member_probes
+    from .duties import member_sync as member_sync
     from .duties import message_retention as message_retention
+    from .duties import record_guard as record_guard
     from .duties import subscriptions as subscriptions
     from .duties import topic_repair as topic_repair
     from .duties import volume_guard as volume_guard

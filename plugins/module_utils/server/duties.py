@@ -6,12 +6,14 @@ from __future__ import annotations
 
 VOLUME_GUARD = "volume-guard"
 LOG_HOLD, ENGINE_ROLE, MEMBER_PROBES = "log-hold", "engine-role", "member-probes"
+RECORD_GUARD, MEMBER_SYNC = "record-guard", "member-sync"
 FULL_VOLUME, LOST_WRITES = "full-volume", "lost-writes"
 INTERNAL_TOPICS, SUBSCRIPTIONS, CRASHED_SESSIONS = "internal-topics", "subscriptions", "crashed-sessions"
 MESSAGE_RETENTION, TOPIC_REPAIR, BROKER_PROBE = "message-retention", "topic-repair", "broker-probe"
 
 # The guard comes first, because later duties write to the volume.
-MEMBER_DUTIES = (VOLUME_GUARD, LOG_HOLD, ENGINE_ROLE, MEMBER_PROBES)
+# The log hold follows the duties that may start a private server.
+MEMBER_DUTIES = (VOLUME_GUARD, RECORD_GUARD, MEMBER_SYNC, LOG_HOLD, ENGINE_ROLE, MEMBER_PROBES)
 BROKER_DUTIES = (
     VOLUME_GUARD,
     FULL_VOLUME,

@@ -46,7 +46,8 @@ codes:
 
       After 1,000 more entries are written, the member's raft metrics no longer show that it received a snapshot. If an operation notices the snapshot
       before then, the operation records the affected member on the StatefulSet. The code is then reported until the member has a new PVC.
-      Otherwise the code disappears, although the member is still missing records (see :doc:`status`).
+      The member's agent also marks the volume, and keeps the server stopped while the other members have a quorum (see :doc:`architecture`). The code
+      is then an error in ``status`` too.
 
       Until the member has applied 100 entries after the snapshot, it cannot restart: its process exits at startup, and logs an error that mentions
       ``purge_upto`` and ``snapshot_last_log_id``. A server cannot start on a copy of the volume from that time either, so verifying such a copy fails

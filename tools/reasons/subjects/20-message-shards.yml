@@ -46,10 +46,10 @@ codes:
       Wait two minutes, in which the broker's pod repairs such a topic. If that fails, delete the topic as docs/docsite/rst/broker.rst describes.
   sync_stalled:
     meaning: |
-      The broker's pod has failed to sync its volume, or a sync has not ended.
+      The pod of the broker or of a member has failed to sync its volume, or a sync has not ended. The server keeps serving.
     hint: >-
-      Check the free space and the speed of the broker's volume, and read the broker's log. Until the volume is synced again, a power loss can take more
-      acknowledged messages than usual.
+      Check the free space and the speed of that pod's volume, and read the pod's log. Until the volume is synced again, a power loss can take more
+      acknowledged writes than usual.
   messages_on_members:
     meaning: |
       A warning on RobustMQ 0.4: members store MQTT topics, or can get new ones, so clients notice a member's outage. See :doc:`broker`.

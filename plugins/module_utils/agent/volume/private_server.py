@@ -17,17 +17,17 @@ T = t.TypeVar("T")
 PORT_OFFSET = 4000  # the members' updates must not reach this server
 
 
-def run_with_private_server(duty: Duty, attempt: t.Callable[[int], T]) -> T:
+def run_with_private_server(
+    duty: Duty, attempt: t.Callable[[int], T], keys: dict[str, str] | None = None
+) -> T:
     """Start the server, repeat a function of its gRPC port until no call fails, and kill the server.
 
+    :param keys: further values for the keys of the configuration file.
     :raises Refusal: the server has exited.
     """
     command, port = duty.pod.command, duty.pod.settings.grpc_port + PORT_OFFSET
-    overrides = {
-        PROFILE.build_env_var_name("meta_addrs"): '{1="127.0.0.1:1"}',
-        PROFILE.build_env_var_name("grpc_port"): str(port),
-    }
-    pid = start_process(command, overrides)
+    keys = {"meta_addrs": '{1="127.0.0.1:1"}', "grpc_port": str(port), **(keys or {})}
+    pid = start_process(command, {PROFILE.build_env_var_name(key): value for key, value in keys.items()})
 
     def raise_if_exited() -> None:
         # The process stays a zombie, so that its id is not reused.

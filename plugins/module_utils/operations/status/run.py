@@ -231,7 +231,9 @@ def _explain_and_report(
         volume = check_broker_pvc(ctx, managed_broker, params["min_free_percent"])
         agents = check_agents(ctx.kube, statefulset, managed_broker.pod if managed_broker else None)
         health = evaluation.add_broker_problems(health, [*volume.reasons, *agents.problems, *mqtt.problems])
-        warnings += [*volume.concerns, *mqtt.warnings, *agents.warnings]
+        known = {(each.code, each.member) for each in (*health.reasons, *health.concerns)}
+        warnings += [*volume.concerns, *mqtt.warnings]
+        warnings += (each for each in agents.warnings if (each.code, each.member) not in known)
         if not stamp.is_outdated(statefulset):
             warnings += member_duties.check_probes(observer.profile, statefulset)
         warnings += check_timer_queues(observer.profile, config.files) if managed_broker else []
