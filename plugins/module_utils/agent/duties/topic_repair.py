@@ -45,6 +45,8 @@ class TopicRepair(Duty):
     """Runs a round when the broker has another number of topics, or the topics' raft group has a write."""
 
     name = duties.TOPIC_REPAIR
+    # A faulty topic keeps its messages until the repair. Waiting would let one topic lock out all clients.
+    is_required = False
 
     def __init__(self, pod: Pod, wait_seconds: float = 1) -> None:
         super().__init__(pod)
