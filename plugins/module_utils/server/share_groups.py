@@ -4,6 +4,10 @@
 
 Only a group's leader delivers its messages. The server gives a new group to the registered node that leads
 the fewest groups of the tenant, even to a member. So each member gets empty groups, the *placeholders*.
+
+The server counts a tenant's groups by the prefix ``TENANT/`` of their keys. A new tenant ``TENANT/ROW`` has
+no group, so its first groups go to the members in turn, and they also count for ``TENANT``. Such a *row* of
+placeholders reserves the broker for one more group. Adding a row never lowers the reserve, even for a moment.
 """
 
 from __future__ import annotations
@@ -11,16 +15,22 @@ from __future__ import annotations
 import collections
 import typing as t
 
-from .mqtt_records import TENANT, Subscription
+from . import shards
+from .mqtt_records import TENANT, Subscription, build_request, decode_subscription
 from .protocol import GrpcCall, encode_request_with_string_fields
-from .records import COMMON_SERVICE, is_placeholder_group
+from .records import COMMON_SERVICE, PLACEHOLDER_GROUP_PREFIX, is_placeholder_group
 from .shards import ByteReader, format_topics
+
+T = t.TypeVar("T")
 
 SHARE_PREFIX = "$share/"
 MIN_CAPACITY = 200
 # The margin keeps a few new groups from causing writes in every run.
 REFILLED_CAPACITY = MIN_CAPACITY + 20
 LOW_CAPACITY = 50
+# A server cannot start if the list of all groups exceeds 4 MiB, so placeholders must stay well below that.
+MAX_LIST_BYTES = 3 << 20
+_RECORD_BYTES, _PLACEHOLDER_BYTES = 70, 130  # the first is without the tenant and the name
 
 
 class ShareGroup(t.NamedTuple):
@@ -30,6 +40,17 @@ class ShareGroup(t.NamedTuple):
     name: str
     leader: int
     is_mqtt: bool = True
+
+    @property
+    def counted_tenant(self) -> str:
+        """The tenant without the row of a placeholder."""
+        return (is_placeholder_group(self.name) and self.tenant.rpartition("/")[0]) or self.tenant
+
+
+class ListReader(t.Protocol):
+    """A function that returns the decoded records of a list."""
+
+    def __call__(self, call: GrpcCall, decode: t.Callable[[bytes], T], /) -> t.Iterable[T]: ...
 
 
 def decode_group(record: bytes) -> ShareGroup:
@@ -49,8 +70,11 @@ class GroupPlan(t.NamedTuple):
 
     tenant: str
     capacity: int  # how many new groups the broker would get now
-    placeholders_to_create: int
-    to_delete: list[str]
+    group_count: int  # of the clients' groups
+    member_count: int
+    missing_rows: int
+    is_full: bool  # rows are missing, but the list of groups may not grow
+    to_delete: list[ShareGroup]
     unserved: list[str]  # the clients' groups that the broker does not lead; created last
 
     @property
@@ -65,13 +89,34 @@ class GroupPlan(t.NamedTuple):
     def describe(self) -> list[str]:
         """Return the plan's lines; none if there is nothing to write."""
         lines = []
-        if self.placeholders_to_create or any(map(is_placeholder_group, self.to_delete)):
+        if self.missing_rows or any(is_placeholder_group(group.name) for group in self.to_delete):
             lines.append(
                 f"reserve the broker for {MIN_CAPACITY} new shared subscriptions{self.tenant_suffix}"
             )
         if self.unserved:
             lines.append(f"assign shared subscriptions to the broker: {self.format_unserved()}")
         return lines
+
+
+def build_placeholder_row(plan: GroupPlan, random_text: str) -> list[GrpcCall]:
+    """Return the requests for one placeholder on each member. Send them one after the other."""
+    names = (f"{PLACEHOLDER_GROUP_PREFIX}{random_text}{number}" for number in range(plan.member_count))
+    return [build_group_request("Create", f"{plan.tenant}/{random_text}", name) for name in names]
+
+
+def read_plans(read_list: ListReader, broker: int, reads_subscriptions: bool = True) -> list[GroupPlan]:
+    """Return no plans while another broker is registered, because that broker may serve the groups."""
+    if any(each and each.id != broker for each in list(read_list(shards.LIST_NODES, shards.decode_broker))):
+        return []
+    # These come first, because a group is older than its subscriptions.
+    listed = read_list(build_request("ListSubscribe"), decode_subscription) if reads_subscriptions else ()
+    subscriptions = [each for each in listed if each.topic_filter.startswith(SHARE_PREFIX)]
+    groups = set(read_list(build_group_request("List"), decode_group))
+    tenants = {each.counted_tenant for each in groups} | {each.tenant for each in subscriptions}
+    for tenant in tenants if len(tenants) > 1 else ():  # the list of all tenants has each name only once
+        groups.update(read_list(build_group_request("List", tenant), decode_group))
+    nodes = {node for node, _host in read_list(shards.LIST_NODES, shards.decode_node_id_and_host)}
+    return plan_groups(sorted(groups), subscriptions, nodes, broker)
 
 
 def plan_groups(
@@ -83,15 +128,24 @@ def plan_groups(
     """
     stored: dict[str, list[ShareGroup]] = collections.defaultdict(list)
     needed: dict[str, set[str]] = collections.defaultdict(set, {TENANT: set()})
+    free_bytes = MAX_LIST_BYTES
     for group in groups:
-        stored[group.tenant].append(group)
+        stored[group.counted_tenant].append(group)
+        free_bytes -= _RECORD_BYTES + len(f"{group.tenant}{group.name}".encode())
         if group.is_mqtt and "/" in group.name:
             needed[group.tenant].add(group.name)
     for each in subscriptions:  # a killed run, or the server after 7 idle days, may have deleted the group
         name = each.topic_filter.removeprefix(SHARE_PREFIX)
         if name != each.topic_filter and "/" in name:
             needed[each.tenant].add(name)
-    return [_plan_tenant(tenant, stored[tenant], needed[tenant], nodes, broker) for tenant in sorted(needed)]
+    plans = []
+    for tenant in sorted(needed):
+        plan = _plan_tenant(tenant, stored[tenant], needed[tenant], nodes, broker)
+        row_bytes = max(1, plan.member_count) * (_PLACEHOLDER_BYTES + len(tenant.encode()))
+        rows = max(0, min(plan.missing_rows, free_bytes // row_bytes))
+        free_bytes -= rows * row_bytes
+        plans.append(plan._replace(missing_rows=rows, is_full=plan.missing_rows > 0 and not rows))
+    return plans
 
 
 def _plan_tenant(
@@ -111,10 +165,6 @@ def _plan_tenant(
     def compute_capacity(led: collections.Counter[int]) -> int:
         return min((led[member] - led[broker] for member in members), default=MIN_CAPACITY)
 
-    missing = 0
-    if compute_capacity(repaired) < MIN_CAPACITY:
-        # The server fills all registered nodes to one level, so the broker gets placeholders for a moment.
-        level = repaired[broker] + REFILLED_CAPACITY + max(counts[each] - repaired[each] for each in members)
-        missing = sum(max(0, level - counts[node]) for node in nodes)
+    rows = REFILLED_CAPACITY - left if (left := compute_capacity(repaired)) < MIN_CAPACITY else 0
     capacity = max(0, compute_capacity(counts))
-    return GroupPlan(tenant, capacity, missing, [group.name for group in misplaced], sorted(unserved))
+    return GroupPlan(tenant, capacity, len(needed), len(members), rows, False, misplaced, sorted(unserved))

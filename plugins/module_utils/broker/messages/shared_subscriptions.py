@@ -22,8 +22,13 @@ from ...engine.operation import run_operation
 from ...server import shards
 from ...server.mqtt_calls import MqttClient
 from ...server.protocol import GrpcCall
-from ...server.records import PLACEHOLDER_GROUP_PREFIX
-from ...server.share_groups import LOW_CAPACITY, GroupPlan, build_group_request, decode_group, plan_groups
+from ...server.share_groups import (
+    LOW_CAPACITY,
+    GroupPlan,
+    build_group_request,
+    build_placeholder_row,
+    read_plans,
+)
 from ..bulk_writes import write_all
 from ..members import Members
 from ..operation import BrokerOperation
@@ -32,13 +37,17 @@ from ..summary import show_steps
 RAFT_GROUP = "data_0"
 CATCH_UP_SECONDS = 20.0  # short, because the broker can be restarted while a member is down
 MAX_ROUNDS = 8  # a repair needs two, unless clients create groups meanwhile
+FULL_HINT = (
+    "The members store too many shared groups to reserve the broker for more. Let clients reuse their group"
+    " names. RobustMQ deletes a group 7 days after its last message."
+)
 LATER_REPAIR_LINE = "afterwards, reserve the broker for shared subscriptions again if that is necessary"
 
 
 def check(mqtt: MqttClient) -> list[Reason]:
     """Return the warnings about shared subscriptions that get no messages, now or soon."""
-    texts = []
-    for plan in _read_plans(mqtt):
+    texts, plans = [], _read_plans(mqtt)
+    for plan in plans:
         if plan.unserved:
             texts.append(
                 "These shared subscriptions get no messages, because they are assigned to a member or to no"
@@ -49,7 +58,8 @@ def check(mqtt: MqttClient) -> list[Reason]:
                 f"The broker is reserved for {plan.capacity} more shared subscriptions{plan.tenant_suffix}."
                 " RobustMQ assigns most further ones to members, which deliver no messages."
             )
-    return [Reason("share_groups_at_risk", " ".join(texts))] if texts else []
+    hint = FULL_HINT if any(plan.is_full for plan in plans) else ""
+    return [Reason("share_groups_at_risk", " ".join(texts), hint=hint)] if texts else []
 
 
 def describe_repair(ctx: ModuleContext, members: Members) -> list[str]:
@@ -60,7 +70,7 @@ def describe_repair(ctx: ModuleContext, members: Members) -> list[str]:
 
 
 def reserve_for_new_broker(ctx: ModuleContext, members: Members) -> None:
-    """Create the placeholders before the broker registers, so that the broker gets none of them."""
+    """Create the placeholders before the broker registers, so that its first clients find them."""
     with _warn_on_error(ctx):
         if not members.mqtt.list_brokers():
             _write(ctx, members, _build_placeholders(_read_plans(members.mqtt)))
@@ -101,13 +111,7 @@ class _Repair(BrokerOperation):
 
 
 def _read_plans(mqtt: MqttClient) -> list[GroupPlan]:
-    """Return no plans while another broker is registered, because that broker may serve the groups."""
-    if any(broker.id != BROKER_ID for broker in mqtt.list_brokers()):
-        return []
-    subscriptions = mqtt.list_subscriptions()  # first, because a group is older than its subscriptions
-    groups = mqtt.read_list(build_group_request("List"), decode_group)
-    nodes = {node_id for node_id, _host in mqtt.read_list(shards.LIST_NODES, shards.decode_node_id_and_host)}
-    return plan_groups(groups, subscriptions, nodes, BROKER_ID)
+    return read_plans(mqtt.read_list, BROKER_ID)
 
 
 def _repair_once(ctx: ModuleContext, members: Members) -> bool:
@@ -117,22 +121,26 @@ def _repair_once(ctx: ModuleContext, members: Members) -> bool:
         _write(ctx, members, placeholders)
         return False
     for plan in plans:
-        _write(ctx, members, [build_group_request("Delete", plan.tenant, name) for name in plan.to_delete])
-        _write(ctx, members, [build_group_request("Create", plan.tenant, name) for name in plan.unserved])
+        _write(ctx, members, [[build_group_request("Delete", *each[:2])] for each in plan.to_delete])
+        _write(ctx, members, [[build_group_request("Create", plan.tenant, name)] for name in plan.unserved])
     return not any(plan.describe() for plan in plans)
 
 
-def _build_placeholders(plans: list[GroupPlan]) -> list[GrpcCall]:
+def _build_placeholders(plans: list[GroupPlan]) -> list[list[GrpcCall]]:
     return [
-        build_group_request("Create", plan.tenant, PLACEHOLDER_GROUP_PREFIX + secrets.token_hex(6))
+        build_placeholder_row(plan, secrets.token_hex(6))
         for plan in plans
-        for _number in range(plan.placeholders_to_create)
+        for _row in range(plan.missing_rows)
     ]
 
 
-def _write(ctx: ModuleContext, members: Members, calls: list[GrpcCall]) -> None:
+def _write(ctx: ModuleContext, members: Members, sequences: list[list[GrpcCall]]) -> None:
+    def write_in_order(mqtt: MqttClient, calls: list[GrpcCall]) -> None:
+        for call in calls:
+            mqtt.write(call)
+
     waiter = dataclasses.replace(ctx.waiter, timeout_seconds=CATCH_UP_SECONDS)
-    write_all(members, waiter, RAFT_GROUP, MqttClient.write, calls)
+    write_all(members, waiter, RAFT_GROUP, write_in_order, sequences)
 
 
 @contextlib.contextmanager
