@@ -185,6 +185,12 @@ broker_failed_writes:
     there is no broker, or if neither O(protection) nor O(probe) is set.
   type: int
   returned: success
+broker_failed_topics:
+  description: How often the managed broker has failed to create a topic since it started. Null if that is
+    unknown, or if neither O(protection) nor O(probe) is set.
+  type: int
+  returned: success
+  version_added: "0.8.0"
 broker_listeners:
   description: For each exposed listener of the managed broker, whether it passed its test; null if untested.
   type: dict

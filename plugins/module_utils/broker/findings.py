@@ -65,6 +65,19 @@ def check_broker_count(mqtt: MqttClient) -> list[Reason]:
     return [Reason("brokers_several", text)] if len(brokers) > 1 else []
 
 
+def check_failed_topics(count: int | None) -> list[Reason]:
+    """Return a warning if topic creations have failed since the broker started."""
+    text = (
+        f"The broker failed {count} time(s) to create a topic since it started. MQTT 3.1.1 clients get no"
+        " error for that, so each such message from them is lost."
+    )
+    hint = (
+        "A new topic needs the members' raft leaders. If the count still rises, check the members. The count"
+        " returns to 0 when the broker restarts."
+    )
+    return [Reason("broker_writes_failed", text, hint=hint)] if count else []
+
+
 def check_managed_broker(broker: Broker, members: Object, profile: Profile) -> list[Reason]:
     """Return a warning if the ``broker`` playbook has something to do. ``members`` is their StatefulSet."""
     image = profile.find_template_container(members)["image"]

@@ -30,26 +30,31 @@ _METRIC_BY_STATISTIC = {
 
 def read_failed_write_count(kube: Kube, namespace: str, pod: str, profile: Profile) -> int | None:
     """Return how many writes have failed since the server in this pod started; None if that is unknown."""
-    return _find_sample(_read_metrics(kube, namespace, pod, profile), _FAILED_WRITES)
+    return find_sample(_read_metrics(kube, namespace, pod, profile), _FAILED_WRITES)
 
 
 def read_statistics(kube: Kube, namespace: str, pod: str, profile: Profile) -> dict[str, int | None]:
     """Return the broker's totals, which name no client and no topic. An unknown value is None."""
     text = _read_metrics(kube, namespace, pod, profile)
-    return {name: _find_sample(text, metric + "{}") for name, metric in _METRIC_BY_STATISTIC.items()}
+    return {name: find_sample(text, metric + "{}") for name, metric in _METRIC_BY_STATISTIC.items()}
 
 
 def _read_metrics(kube: Kube, namespace: str, pod: str, profile: Profile) -> bytes:
     if not profile.http_port or not profile.metrics_path:
         return b""
+    return read_metrics(kube, namespace, pod, profile.http_port, profile.metrics_path)
+
+
+def read_metrics(kube: Kube, namespace: str, pod: str, port: int, path: str) -> bytes:
+    """Return the metrics of a port of the broker's pod; empty if they cannot be read."""
     try:
         # This skips the proxy's head start.
         kube.pod_router.routes.needs_port_forward.setdefault((namespace, pod), True)
         reply = kube.proxy(
             namespace,
             pod,
-            profile.http_port,
-            profile.metrics_path,
+            port,
+            path,
             max_bytes=MAX_REPLY_BYTES,
             timeout_seconds=PORT_FORWARD_TIMEOUT_SECONDS,
         )
@@ -58,7 +63,8 @@ def _read_metrics(kube: Kube, namespace: str, pod: str, profile: Profile) -> byt
     return reply.body if reply.status == 200 else b""
 
 
-def _find_sample(text: bytes, series: str) -> int | None:
+def find_sample(text: bytes, series: str) -> int | None:
+    """Return the value of a series; None unless it occurs exactly once."""
     # The server does not escape label values, so a client could forge a second sample with a topic name.
     samples = re.findall(rb"^%s (\d{1,20})\n" % re.escape(series.encode()), text, re.M)
     return int(samples[0]) if len(samples) == 1 else None

@@ -18,6 +18,7 @@ DESCRIPTIONS = {
     "writes_possible": "1 if every raft group has a leader that a majority follows.",
     "messages_flow": "1 if MQTT test messages passed through a broker on every test topic.",
     "broker_failed_writes": "The number of messages that the broker has failed to store since it started.",
+    "broker_failed_topics": "The number of topic creations that have failed since the broker started.",
     "broker_listener_up": "1 if an exposed listener of the broker passed its test.",
     "broker_certificate_expiry_timestamp_seconds": "When the certificate that the broker serves expires.",
     "broker_certificate_expiring": "1 if the served certificate has expired or is about to expire.",
@@ -107,6 +108,7 @@ def _list_raft_samples(result: Object) -> t.Iterator[Sample]:
     yield "writes_possible", {}, result["writes_possible"]
     yield "messages_flow", {}, result.get("messages_flow")
     yield "broker_failed_writes", {}, result.get("broker_failed_writes")
+    yield "broker_failed_topics", {}, result.get("broker_failed_topics")
     yield "quorum_at_risk", {}, result["quorum_at_risk"]
     for group in result["groups"]:
         labels = {"group": group["name"]}

@@ -15,6 +15,7 @@ from ...broker import findings
 from ...broker.members import Members, build_members
 from ...broker.messages import shared_subscriptions
 from ...broker.messages.topics import list_shards
+from ...broker.runtime.agent_metrics import read_agent_metrics
 from ...broker.storage.volume import check_not_lost
 from ...cluster import broker_names
 from ...cluster.broker_outage import find_outage
@@ -169,6 +170,8 @@ def _add_broker_checks(
         hint = "Watch ``broker_failed_writes``, which also counts failed writes to that volume."
         check.warnings.append(Reason("clients_not_measured", text, hint=hint))
     details: Object = {"broker_listeners": check.is_serving, "broker_certificate": check.certificate}
+    details["broker_failed_topics"] = failed_topics = read_agent_metrics(ctx.kube, broker).failed_topics
+    check.warnings += findings.check_failed_topics(failed_topics)
     if status.failed_writes is not None:  # the broker's metrics can be read
         pod = broker_names.get_pod_name(broker.name)
         details["broker_statistics"] = read_statistics(ctx.kube, ctx.namespace, pod, mqtt.profile)
