@@ -14,7 +14,6 @@ from cryptography.hazmat.primitives.asymmetric import ec, rsa
 
 from tests.integration.broker.support import assert_refused_without_change
 from tests.integration.support.cluster import kubectl
-from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.login import apply_secret
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.certificates import HOST, create_tls_data
@@ -80,9 +79,8 @@ def test_broker_keeps_its_working_certificate_when_the_secret_gets_an_unloadable
     assert_serves_certificate(broker, working_tls_data)
 
     kubectl("delete", "pod", POD, "-n", members.namespace)
-    wait_until(lambda: "terminated" in str(members.find("pod", POD)), seconds=90)
-    failure = members.play("broker").failure()
-    assert failure["reason"] == "clients_stalled" and KEY_ERROR.search(failure["msg"]), failure
+    broker.wait_until_ready()
+    assert_refused_without_change(members, "tls_secret_invalid")
     assert_serves_certificate(broker, working_tls_data)
     broker.assert_delivers()
 
@@ -90,5 +88,4 @@ def test_broker_keeps_its_working_certificate_when_the_secret_gets_an_unloadable
     apply_secret(members, SECRET, **renewed)
     members.play_successfully("broker")
     assert_serves_certificate(broker, renewed)
-    assert "last-working" not in str(members.get("pod", POD)["spec"])
     assert members.play_successfully("broker").changed == 0

@@ -25,7 +25,7 @@ RESIZE_ANNOTATION = f"{KEY_PREFIX}broker-resize"  # the update strategy is OnDel
 REBIND_ANNOTATION = f"{KEY_PREFIX}broker-rebind"  # the PersistentVolume that a recovery gives a new PVC
 MEMBERS_ANNOTATION = f"{KEY_PREFIX}broker-members"  # the number of members in the configuration
 MOVED_ANNOTATION = f"{KEY_PREFIX}broker-moved"  # on the PVC: the last backup of a move; empty until it exists
-DIGEST_ANNOTATION = f"{KEY_PREFIX}broker-digest"  # on the pod: a hash of the configuration and certificate
+DIGEST_ANNOTATION = f"{KEY_PREFIX}broker-digest"  # on the pod: a hash of the configuration
 # On a TLS Secret that was generated while the namespace had no Secret of a broker: the fingerprint.
 FIRST_CERTIFICATE_ANNOTATION = f"{KEY_PREFIX}first-certificate"
 TLS_SECRET_ANNOTATION = f"{KEY_PREFIX}broker-tls-secret"  # on the credentials, which outlive the StatefulSet

@@ -10,7 +10,7 @@ import typing as t
 
 from ..base.aliases import Object
 from ..base.errors import Refused
-from .certificate_rules import CertificateFacts, format_time
+from ..server.key_pairs import CertificateFacts
 
 try:
     from cryptography import x509
@@ -101,11 +101,7 @@ def compute_fingerprint(data: t.Mapping[str, str]) -> str:
 def explain_invalid_dates(encoded: str, now: float) -> str:
     """Return why a Secret's ``tls.crt`` is not valid at this time; empty if it is valid or unreadable."""
     facts = parse_facts(base64.b64decode(encoded))
-    if facts and facts.valid_until < now:
-        return f"expired at {format_time(facts.valid_until)}"
-    if facts and facts.valid_from > now + CLOCK_SKEW_SECONDS:
-        return f"is not valid before {format_time(facts.valid_from)}"
-    return ""
+    return facts.explain_invalid_dates(now, CLOCK_SKEW_SECONDS) if facts else ""
 
 
 def _require_library() -> None:

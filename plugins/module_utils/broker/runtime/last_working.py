@@ -3,8 +3,8 @@
 """Saves the settings and the certificate with which the broker has served, and puts them back.
 
 The copy is a Secret, because a renewal overwrites the user's Secret. The copy only names the pod template's
-ControllerRevision, so the right to write Secrets is not enough to define a pod. The broker mounts the copy
-only after a failed start, so any other restart loads a renewed certificate.
+ControllerRevision, so the right to write Secrets is not enough to define a pod. The agent uses the copy's
+certificate only if the user's Secret is unusable, so any other restart loads a renewed certificate.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ import base64
 import contextlib
 import copy
 import typing as t
+from dataclasses import replace
 from functools import partial
 
 from ...base.aliases import Object
@@ -26,9 +27,12 @@ from ...k8s.preconditions import write_unless_edited
 from ...render.broker.config import TLS_DIR
 from ...render.pod_specs import REVISION_LABEL, build_owner_reference
 from ...server import toml
-from ...server.command import has_agent
+from ...server.command import has_agent, list_duties
+from ...server.duties import CERTIFICATE_RENEWAL
+from ...server.key_pairs import compute_chain_digest
 from ...server.profiles import find_server_container
 from . import self_recovery
+from .agent_metrics import read_agent_metrics
 
 COPY_VOLUME = "last-working"
 
@@ -71,6 +75,42 @@ def read(ctx: ModuleContext, broker: Broker) -> LastWorking | None:
     return None
 
 
+def is_certificate_served(ctx: ModuleContext, broker: Broker, files: ServerFiles) -> bool | None:
+    """Return whether the server has loaded this certificate; None if its agent does not report that."""
+    digest = read_agent_metrics(ctx.kube, broker).chain_digest
+    return digest == compute_chain_digest(base64.b64decode(files.certificate)) if digest else None
+
+
+def needs_certificate(ctx: ModuleContext, broker: Broker | None, secret: Object | None) -> bool:
+    """Return whether a broker must restart to serve a TLS Secret's certificate."""
+    if broker is None:
+        return False
+    files = ServerFiles.from_tls_secret("", secret)
+    if (is_served := is_certificate_served(ctx, broker, files)) is not None:
+        return not is_served
+    saved = read(ctx, broker)  # then only the last start by a playbook is known
+    is_new = saved is not None and saved.files.certificate != files.certificate
+    if is_new and broker.is_ready and CERTIFICATE_RENEWAL in list_duties(broker.container):
+        ctx.warnings.append(
+            "unknown_fact: Cannot ask the broker's agent whether it has loaded the renewed certificate. The"
+            " agent does that by itself within minutes. To load it now, set pc_broker_action to restart."
+        )
+        return False
+    return is_new
+
+
+def save_after_start(ctx: ModuleContext, broker: Broker, files: ServerFiles) -> None:
+    """Record a started broker's files. If its agent has rejected their certificate, keep the saved one."""
+    if is_certificate_served(ctx, broker, files) is False:
+        ctx.warnings.append(
+            "tls_secret_invalid: The broker serves its last working certificate, because it cannot use the"
+            f" one in TLS Secret {broker.tls_secret}. The status playbook shows the cause."
+        )
+        saved = read(ctx, broker)
+        files = replace(saved.files if saved else ServerFiles(), config=files.config)
+    save(ctx, broker, files)
+
+
 def save(ctx: ModuleContext, broker: Broker, files: ServerFiles) -> None:
     """Record that the broker's pod serves with these files. A rejected write causes only a warning."""
     name, revision = get_secret_name(broker.name), (broker.pod or {})["metadata"]["labels"][REVISION_LABEL]
@@ -103,14 +143,18 @@ def put_back(ctx: ModuleContext, broker: Broker, saved: LastWorking) -> Broker:
         patch = partial(kube.merge_patch, "ConfigMap", ctx.namespace, broker.name)
         write_unless_edited(kube, config_map, {"data": {CONFIG_FILE: files.config}}, patch)
     secret = _read(ctx, "Secret", get_mounted_tls_secret(template))
-    if files.certificate and files != ServerFiles.from_tls_secret(files.config, secret):
+    container = find_server_container(template["spec"], CONTAINER)
+    # An agent that sees the user's Secret chooses by itself, and also loads the next renewal.
+    can_agent_choose = bool(secret) and CERTIFICATE_RENEWAL in list_duties(container)
+    is_other = files.certificate and files != ServerFiles.from_tls_secret(files.config, secret)
+    if is_other and not can_agent_choose:
         # The volume with the user's Secret stays, because later runs and backups read its name there.
         template["spec"]["volumes"].append(
             {"name": COPY_VOLUME, "secret": {"secretName": get_secret_name(broker.name)}}
         )
         _find_tls_mount(template)["name"] = COPY_VOLUME
 
-    if not has_agent(find_server_container(template["spec"], CONTAINER)):
+    if not has_agent(container):
         _remove_agent(ctx, broker)
     metadata = {key: broker.statefulset["metadata"][key] for key in ("name", "namespace", "uid", "labels")}
     member_count = len(toml.parse(files.config)["meta_addrs"])

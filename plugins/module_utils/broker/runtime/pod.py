@@ -30,7 +30,7 @@ from ...server import listeners
 from ...server.profiles import find_server_container
 from ..members import Members
 from ..storage.volume import raise_if_lost
-from . import self_recovery
+from . import last_working, self_recovery
 
 POLL_SECONDS = 0.5
 # The server opens its first port before it loads the key, and a busy kubelet reports an exit late.
@@ -82,6 +82,7 @@ def build_template(
     container = find_server_container(template["spec"], CONTAINER)
     python_image = choose_python_image(ctx, members, broker)
     self_recovery.add_agent(members.image_facts, template["spec"], python_image, admits_clients)
+    self_recovery.mount_saved_certificate(template["spec"], last_working.get_secret_name(broker.name))
     self_recovery.prepare_for_evictions(template, members.statefulset["spec"]["selector"])
     container.update(LOG_IN_STATUS)
     overrides = listeners.build_closing_overrides(read_broker_config(ctx, broker.name))

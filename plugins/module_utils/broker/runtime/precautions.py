@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import re
 import typing as t
+from dataclasses import replace
 
 from ...base.errors import Refused
 from ...cluster import certificate
@@ -57,10 +58,7 @@ class Precautions(t.NamedTuple):
         outcome = f"in a trial, {cause}. The broker was not changed."
         if _TLS_ERROR.search(cause) or (self.changes == [_CERTIFICATE] and OOM_KILLED not in cause):
             secret = last_working.get_mounted_tls_secret(self.desired.template)
-            hint = (
-                "Put a certificate with an RSA 2048 or ECDSA P-256 key into the Secret. If the broker"
-                " already uses this Secret, do so before Kubernetes restarts the broker's pod."
-            )
+            hint = "Put a certificate with an RSA 2048 or ECDSA P-256 key into the Secret."
             return Refused("tls_secret_invalid", f"Cannot use TLS Secret {secret}: {outcome}", hint)
         hint = (
             "Correct the setting in ``pc_broker_config``, or set it to null there to return to its default."
@@ -114,13 +112,18 @@ def _list_changes(current: Broker, desired: Broker, old: ServerFiles, new: Serve
 def _read_unsaved_files(
     ctx: ModuleContext, broker: Broker, saved: last_working.LastWorking | None
 ) -> ServerFiles | None:
-    """Return the files of a serving broker that has no complete copy, as after an earlier release."""
-    is_serving = broker.is_ready and not broker.is_restart_due and is_managed(broker.statefulset, ctx.name)
-    if not is_serving or (saved and saved.files.certificate):
+    """Return the files of a serving broker that has loaded a renewal, or has no complete copy."""
+    if not broker.is_ready or broker.is_restart_due or not is_managed(broker.statefulset, ctx.name):
         return None
     files = last_working.read_files(ctx, broker)
+    if saved and saved.files.certificate:
+        renewed = replace(files, config=saved.files.config)
+        is_renewed = renewed != saved.files and last_working.is_certificate_served(ctx, broker, files)
+        return renewed if is_renewed else None
     digest = (broker.pod or {})["metadata"].get("annotations", {}).get(DIGEST_ANNOTATION)
-    if digest == compute_digest(files.config, files.certificate):
+    if digest == compute_digest(files.config, files.certificate) or (
+        digest == compute_digest(files.config) and last_working.is_certificate_served(ctx, broker, files)
+    ):
         return files
     return None if saved else ServerFiles(files.config)  # only the running server has the old certificate
 

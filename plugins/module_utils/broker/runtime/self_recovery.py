@@ -7,7 +7,7 @@
 
 from __future__ import annotations
 
-from ...agent.settings import ALIVE_PATH, PROFILE, STARTED_PATH, Settings
+from ...agent.settings import ALIVE_PATH, LAST_WORKING_DIR, PROFILE, STARTED_PATH, Settings
 from ...base.aliases import Object
 from ...cluster.broker_names import CONTAINER, PERMIT_FILE
 from ...cluster.image_facts import ImageFacts
@@ -32,6 +32,7 @@ LIVENESS_TIMING = {
 }
 # The server closes its MQTT ports at once, but exits only after ten seconds. Killing it loses no message.
 GRACE_SECONDS, KUBERNETES_GRACE_SECONDS = 2, 30
+SAVED_VOLUME = "saved-certificate"
 
 
 def add_agent(facts: ImageFacts, spec: Object, python_image: str, admits_clients: bool = True) -> None:
@@ -50,6 +51,16 @@ def add_agent(facts: ImageFacts, spec: Object, python_image: str, admits_clients
     container.setdefault(
         "startupProbe", probes.build_agent_handler(STARTED_PATH) | probes.STARTUP_PROBE_TIMING
     )
+
+
+def mount_saved_certificate(spec: Object, secret_name: str) -> None:
+    """Give the agent the last working certificate, for a new pod whose TLS Secret is unusable."""
+    files = [{"key": name, "path": name} for name in ("tls.crt", "tls.key")]
+    source = {"secretName": secret_name, "items": files, "optional": True}
+    if all(volume["name"] != SAVED_VOLUME for volume in spec["volumes"]):
+        spec["volumes"].append({"name": SAVED_VOLUME, "secret": source})
+        mount = {"name": SAVED_VOLUME, "mountPath": LAST_WORKING_DIR}
+        find_server_container(spec, CONTAINER)["volumeMounts"].append(mount)
 
 
 def remove_agent(spec: Object) -> None:

@@ -16,13 +16,14 @@ from ...broker.messages.placement_findings import RESTART_HINT
 from ...cluster.broker_names import BROKER_ID, get_pod_name
 from ...cluster.broker_service import EXTERNAL_LABEL
 from ...cluster.certificate import parse_facts
-from ...cluster.certificate_rules import CertificateFacts, check_served_certificate
+from ...cluster.certificate_rules import check_served_certificate
 from ...cluster.managed_broker import Broker
 from ...cluster.model import Reason
 from ...engine.clients.model import ProbeDisconnected, ProbeFailure, ProbeUnusable
 from ...engine.clients.pod_stream import read_served_certificate
 from ...engine.context import ModuleContext
 from ...server import engine_role, shards
+from ...server.key_pairs import CertificateFacts
 from ...server.listeners import MQTT, Listener, PodPorts, decode_pod_ports
 from ...server.mqtt_calls import MqttClient
 

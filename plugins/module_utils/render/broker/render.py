@@ -24,8 +24,11 @@ from . import exposure, ingress_rules
 from .config import ENGINE_PORT, MQTT_PORTS, SECRET_KEY_BY_PATH
 
 
-def compute_digest(config: str, certificate: str) -> str:
-    """Return the value of the pod's digest annotation. The certificate is in base64."""
+def compute_digest(config: str, certificate: str = "") -> str:
+    """Return the value of the pod's digest annotation.
+
+    :param certificate: in base64. Only pods of release 0.7.0 and earlier, which load no renewal, include it.
+    """
     return hashlib.sha256(json.dumps([config, certificate]).encode()).hexdigest()[:16]
 
 
@@ -112,16 +115,14 @@ class BrokerObjects:
             spec |= network.build_egress_fields(peers)
         return self._build("networking.k8s.io/v1", "NetworkPolicy", self.settings.name, spec=spec)
 
-    def build_statefulset(
-        self, client_labels: t.Mapping[str, str], certificate: str, size: str = ""
-    ) -> Object:
-        """Return the StatefulSet. A new configuration or certificate changes its pod template.
+    def build_statefulset(self, client_labels: t.Mapping[str, str], size: str = "") -> Object:
+        """Return the StatefulSet. A new configuration changes its pod template.
 
         :param client_labels: the pod labels that the members' NetworkPolicy admits.
         :param size: of the volume; empty for the default.
         """
         name, member_spec = self.settings.name, self.members["spec"]["template"]["spec"]
-        digest = compute_digest(self.settings.config, certificate)
+        digest = compute_digest(self.settings.config)
         inherited = object_defaults.inherit_from_statefulset(self.members, object_defaults.ObjectDefaults())
         template = {
             "metadata": {

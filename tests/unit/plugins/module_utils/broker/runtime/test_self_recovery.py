@@ -15,7 +15,15 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 
 FACTS, PYTHON = ImageFacts(PROFILES["v0_4"]), "python:3"
 KNOWN_IMAGE, LATER_IMAGE = (f"ghcr.io/robustmq/robustmq:{tag}" for tag in ("v0.4.11", "v0.4.99"))
-UNVERSIONED = ("volume-guard", "full-volume", "message-retention", "broker-probe")
+UNVERSIONED = (
+    "volume-guard",
+    "full-volume",
+    "message-retention",
+    "broker-probe",
+    "certificate-renewal",
+    "shared-groups",
+    "failed-topics",
+)
 
 
 def build_spec(image=KNOWN_IMAGE, **fields):
@@ -47,3 +55,11 @@ def test_probe_of_the_user_stays_when_the_agent_is_added_and_removed():
     self_recovery.add_agent(FACTS, spec, PYTHON)
     self_recovery.remove_agent(spec)
     assert spec == before
+
+
+def test_saved_certificate_is_mounted_once_and_may_be_missing():
+    spec = build_spec(volumeMounts=[]) | {"volumes": []}
+    for _start in range(2):
+        self_recovery.mount_saved_certificate(spec, "broker-last-working")
+    (volume,), (mount,) = spec["volumes"], spec["containers"][0]["volumeMounts"]
+    assert volume["secret"]["optional"] and mount["name"] == volume["name"]
