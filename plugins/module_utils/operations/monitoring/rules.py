@@ -16,6 +16,7 @@ from ...base.aliases import Object
 from ...base.errors import BadInput
 from ...cluster.sizing import HIGH_MEMORY_PERCENT
 from ...server import log_hold
+from ...server.duties import FAILED_TOPICS
 from ..schedule.render import WRITING_PLAYBOOKS
 from .target import STATUS_MAX_AGE_SECONDS, Target
 
@@ -243,6 +244,16 @@ def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
         f"increase({failed_writes}[{STATUS_MAX_AGE_SECONDS}s:1m]) > 0",
         "the broker has failed to store messages. MQTT 3.1.1 clients got no error, so theirs are lost.",
     )
+    counter = target.select("placement_center_agent_events_total", f'duty="{FAILED_TOPICS}"')
+    counted = f"max(increase({counter}[{STATUS_MAX_AGE_SECONDS}s]))"
+    reported = f"increase(max({target.query_status('broker_failed_topics')})[{STATUS_MAX_AGE_SECONDS}s:1m])"
+    yield Alert(
+        "TopicCreationFailed",
+        "critical",
+        "2m",
+        f"({counted} or {reported}) > 0",
+        "the broker has failed to create topics. MQTT 3.1.1 clients got no error, so messages are lost.",
+    )
 
     room = f"min by (group) ({target.query_status('log_hold_room_entries')})"
     yield Alert(
@@ -358,6 +369,13 @@ def _query_waiting_job(target: Target, playbook: str) -> str:
     return _unless(f"max({active}) > 0", target.query_job_pods(playbook, 'phase="Running"'))
 
 
+def _query_certificate(target: Target, name: str) -> str:
+    """Return a query for a fact about the served certificate. The last ``status`` may predate a renewal."""
+    agent = target.select(f"placement_center_agent_certificate_{name}")
+    # The window covers the restart that loads the renewal.
+    return f"(min(last_over_time({agent}[5m])) or min({target.query_status(f'broker_certificate_{name}')}))"
+
+
 def _list_listener_alerts(target: Target) -> t.Iterator[Alert]:
     hibernating = f"{_query_replicas(target)} == 0"
     down = f"min by (listener) ({target.query_status('broker_listener_up')}) == 0"
@@ -368,7 +386,7 @@ def _list_listener_alerts(target: Target) -> t.Iterator[Alert]:
         _unless(_ignore_disturbed_status(target, down), hibernating, _query_operation_running(target)),
         "the broker's listener {{ $labels.listener }} does not serve new clients.",
     )
-    expired = f"min({target.query_status('broker_certificate_expiry_timestamp_seconds')}) < time()"
+    expired = f"{_query_certificate(target, 'expiry_timestamp_seconds')} < time()"
     yield Alert(
         "CertificateExpired",
         "critical",
@@ -380,14 +398,14 @@ def _list_listener_alerts(target: Target) -> t.Iterator[Alert]:
         "CertificateExpiring",
         "warning",
         "15m",
-        _unless(f"max({target.query_status('broker_certificate_expiring')}) == 1", expired, hibernating),
+        _unless(f"{_query_certificate(target, 'expiring')} == 1", expired, hibernating),
         "the certificate that the broker serves is about to expire.",
     )
     yield Alert(
         "CertificateNotLoaded",
         "warning",
         "15m",
-        _unless(f"min({target.query_status('broker_certificate_current')}) == 0", hibernating),
+        _unless(f"{_query_certificate(target, 'current')} == 0", hibernating),
         "the broker does not serve the certificate that its TLS Secret has.",
     )
 

@@ -74,6 +74,7 @@ CHECKED_AT, LEADERS = (
 )
 AT_RISK, MISSING = format_status_series("quorum_at_risk"), format_status_series("missing_records", pod="pc-1")
 EXPIRY = format_status_series("credentials_expiry_timestamp_seconds", used_by="backup")
+FAILED_TOPICS = format_status_series("agent_events_total", duty="failed-topics", event="failed")
 PHASE = format_series("kube_pod_status_phase", pod="pc-1", phase="Running")
 MEMORY = format_series("container_memory_rss", pod="pc-1")
 DUE_AT, ACTIVE, SUCCEEDED_AT = (
@@ -261,6 +262,34 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
     "the TLS Secret is renewed": (
         {format_status_series("broker_certificate_current"): during(0, 1)},
         "CertificateNotLoaded",
+    ),
+    "the agent has loaded a renewal since the last check": (
+        {
+            format_status_series("broker_certificate_expiry_timestamp_seconds"): always(1.5 * HOUR),
+            format_status_series("broker_certificate_expiring"): during(1, 0),
+            format_status_series("broker_certificate_current"): during(0, 1),
+            format_status_series("agent_certificate_expiry_timestamp_seconds"): always(90 * DAY),
+            format_status_series("agent_certificate_expiring"): always(0),
+            format_status_series("agent_certificate_current"): during(0, 1, 4),
+        },
+        "",
+    ),
+    "the agent rejects a renewal until the certificate expires": (
+        {
+            format_status_series("agent_certificate_expiry_timestamp_seconds"): always(1.5 * HOUR),
+            format_status_series("agent_certificate_expiring"): always(1),
+            format_status_series("agent_certificate_current"): always(0),
+        },
+        "CertificateExpired CertificateExpiring CertificateNotLoaded",
+    ),
+    "the agent counts a failed topic": ({FAILED_TOPICS: during(1, 0)}, "TopicCreationFailed"),
+    "status reports a failed topic": (
+        {format_status_series("broker_failed_topics"): during(1, 0)},
+        "TopicCreationFailed",
+    ),
+    "old failed topics end with a restart": (
+        {FAILED_TOPICS: during(0, 9), format_status_series("broker_failed_topics"): during(0, 9)},
+        "",
     ),
     "the broker fails to write": (
         {format_status_series("broker_failed_writes"): during(3, 0)},
