@@ -100,8 +100,7 @@ def test_shared_subscriptions_work_after_a_repair_scaling_and_a_restore(members,
 
     group = encode_field(1, "default") + encode_field(2, "workers/jobs")
     call_grpc(read_member_ip(members, 1), f"{SERVICE}/DeleteShareGroup", group)  # as a killed repair does
-    assert "$share/workers/jobs" in run_status(members)["output"]
-    members.play_successfully("broker")
+    wait_until(lambda: call_grpc(read_member_ip(members, 1), f"{SERVICE}/ListShareGroup", group).get(1))
     assert_workers_get_jobs(broker, "repaired")
 
     # The broker gets the placeholders, as in a scale-in. The member returns without any, as in a scale-out.

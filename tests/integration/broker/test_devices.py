@@ -90,23 +90,39 @@ def create_groups(members, prefix, count):
     }
 
 
+def delete_placeholders(members, count):
+    host = read_member_ip(members, 1)
+    for record in call_grpc(host, f"{SERVICE}/ListShareGroup", b"")[1][:count]:
+        tenant, name, *_rest = decode_group(record)
+        call_grpc(host, f"{SERVICE}/DeleteShareGroup", encode_field(1, tenant) + encode_field(2, name))
+
+
 def test_broker_playbook_makes_the_broker_lead_new_shared_subscriptions_only_while_all_members_run(members):
     members.play_successfully("deploy")
     members.play_successfully("broker")
     assert "share_groups_at_risk" not in run_status(members)["codes"]
-    assert create_groups(members, "first", 200) == {101}
-    assert "share_groups_at_risk" in run_status(members)["codes"]
-    assert create_groups(members, "late", 32) > {101}  # concurrent writes spread the placeholders unevenly
-    assert "$share/late/" in run_status(members)["output"]
-
+    delete_placeholders(members, 100)  # the agent leaves a cluster without clients' groups to the playbook
     members.play_successfully("fence", pc_ordinal=3)
     assert "could lose records" in members.play_successfully("broker", pc_broker_action="restart").output
     members.play_successfully("fence", pc_ordinal=3, pc_fence=False)
+    assert "reserve the broker" in members.play_successfully("broker").output
 
-    uid = members.get("pod", POD)["metadata"]["uid"]
+    # The reference member does not report its number of groups, so the agent acts only after a start.
+    assert create_groups(members, "first", 200) == {101}
+    assert "share_groups_at_risk" in run_status(members)["codes"]
+    assert create_groups(members, "late", 32) > {101}
+    assert "$share/late/" in run_status(members)["output"]
     assert "$share/late/" in members.play_successfully("broker").output
     assert members.play_successfully("broker").changed == 0
     assert create_groups(members, "late", 32 + 200) == {101}
+
+    assert create_groups(members, "unattended", 32) > {101}
+    ManagedBroker(members).restart()
+    wait_until(lambda: "share_groups_at_risk" not in run_status(members)["codes"], seconds=120)
+    assert create_groups(members, "unattended", 32 + 200) == {101}
+    members.play_successfully("broker")
+
+    uid = members.get("pod", POD)["metadata"]["uid"]
     assert "reserve the broker" in members.play_successfully("scale", "--check", pc_replicas=5).output
     assert "reserve the broker" in members.play_successfully("scale", pc_replicas=5).output
     assert create_groups(members, "scaled", 200) == {101}
