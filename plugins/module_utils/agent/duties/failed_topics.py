@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import time
 
 from ...server import duties
@@ -34,9 +33,8 @@ class FailedTopics(Duty):
         if self._count is None:  # the server's start changes the totals too
             self.wait_for_port(settings.mqtt_port, 0.2)
         started_at = time.monotonic()
-        chunks = self.pod.connect(settings.http_port).stream_chunks(str(PROFILE.metrics_path), READ_SECONDS)
-        with contextlib.closing(chunks):
-            totals = parse_totals(chunks)
+        admin = self.pod.connect(settings.http_port)
+        totals = parse_totals(admin.stream_chunks(str(PROFILE.metrics_path), READ_SECONDS))
         if totals is None:
             self.log("this server does not have the metrics that show failed topic creations")
             return None
