@@ -8,24 +8,21 @@ import contextlib
 import signal
 import ssl
 import time
-import urllib.request
 
 import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
 
 from tests.integration.broker.support import run_status
-from tests.integration.support.cluster import kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import unplanned
 from tests.integration.support.members.login import apply_secret
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.certificates import create_tls_data
 from tests.real.support.raw_mqtt import RawClient
+from tests.real.support.renewals import RENEWAL_SECONDS, SECRET, read_agent, read_process, store_certificate
 
-SECRET = "site-tls"
-TLS_PORT, AGENT_PORT = 1885, 1229
-RENEWAL_SECONDS = 300  # the agent waits 180 seconds for the Secret to settle
+TLS_PORT = 1885
 READINGS_SECONDS = 110  # the agent needs two readings of the metrics, 35 seconds apart
 FAILED_TOPICS = 'placement_center_agent_events_total{duty="failed-topics",event="failed"}'
 
@@ -37,32 +34,10 @@ def broker(members):
     return ManagedBroker.deploy(members, pc_broker_tls_secret=SECRET)
 
 
-def read_agent(broker, path):
-    """Return the agent's reply; empty while its container restarts."""
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-    with (
-        contextlib.suppress(OSError),
-        opener.open(f"http://{broker.address}:{AGENT_PORT}{path}", None, 9) as reply,
-    ):
-        return reply.read().decode()
-    return ""
-
-
 def is_serving(broker, data):
     with contextlib.suppress(OSError):
         return data["tls.crt"].startswith(ssl.get_server_certificate((broker.address, TLS_PORT), timeout=9))
     return False
-
-
-def read_process(members):
-    pod = members.get("pod", POD)
-    return pod["metadata"]["uid"], pod["status"]["containerStatuses"][0]["restartCount"]
-
-
-def store_certificate(members, data):
-    """Write the Secret. A change of the pod makes the kubelet update the volume at once."""
-    apply_secret(members, SECRET, **data)
-    kubectl("annotate", "--overwrite", "pod", POD, f"test-renewed-at={time.time()}", "-n", members.namespace)
 
 
 def test_renewal_is_loaded_with_one_restart_that_loses_no_message_and_needs_no_further_one(members, broker):
