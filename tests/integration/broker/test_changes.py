@@ -4,11 +4,12 @@
 
 from __future__ import annotations
 
-import json
+import contextlib
 
 import pytest
 
 from tests.integration.support.cluster import NAME, kubectl
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.login import apply_secret
 from tests.integration.support.playbooks.killed_runs import run_until_killed
 from tests.real.support.broker import POD, ManagedBroker
@@ -30,8 +31,8 @@ def test_bad_broker_change_is_refused_or_rolled_back_and_the_broker_keeps_its_me
     account = operator("operator").kubeconfig
     broker = deploy_with_messages(members)
     check_bad_input_is_refused(members, account)
-    forbid_creating_pods(members)
-    check_a_failed_start_is_undone_after_kills(members, account)
+    with leave_no_quota_for_a_trial(members):
+        check_a_failed_start_is_undone_after_kills(members, account)
     check_an_undeclared_setting_is_reported_and_removed(members)
     check_a_missing_last_working_secret_is_recreated(members)
     assert_messages_kept(broker)
@@ -70,13 +71,12 @@ def check_an_undeclared_setting_is_reported_and_removed(members):
     assert members.get("configmap", "broker")["data"] == before
 
 
-def forbid_creating_pods(members):
-    """Reduce the account's Role to that of release 0.3.0, under which no trial server runs."""
-    for role in members.get("role")["items"]:
-        role["rules"] = [
-            each for each in role["rules"] if (each["resources"], each["verbs"]) != (["pods"], ["create"])
-        ]
-        kubectl("replace", "-f", "-", text=json.dumps(role))
+@contextlib.contextmanager
+def leave_no_quota_for_a_trial(members):
+    kubectl("create", "quota", "servers", "--hard=pods=4", "-n", members.namespace)
+    wait_until(lambda: members.get("resourcequota", "servers").get("status", {}).get("used"))
+    yield
+    kubectl("delete", "quota", "servers", "-n", members.namespace)
 
 
 def check_a_failed_start_is_undone_after_kills(members, account):
