@@ -85,6 +85,7 @@ IO_FILES = {
     "broker.operation",
     "broker.plan",
     "broker.removal",
+    "broker.runtime.agent_metrics",
     "broker.runtime.dead_node",
     "broker.runtime.image_change",
     "broker.runtime.last_working",

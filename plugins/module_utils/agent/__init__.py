@@ -12,8 +12,10 @@ if t.TYPE_CHECKING:
     from . import install as install
     from . import main as main
     from .duties import broker_probe as broker_probe
+    from .duties import certificate_renewal as certificate_renewal
     from .duties import crashed_sessions as crashed_sessions
     from .duties import engine_role as engine_role
+    from .duties import failed_topics as failed_topics
     from .duties import full_volume as full_volume
     from .duties import internal_topics as internal_topics
     from .duties import log_hold as log_hold
@@ -22,6 +24,7 @@ if t.TYPE_CHECKING:
     from .duties import member_sync as member_sync
     from .duties import message_retention as message_retention
     from .duties import record_guard as record_guard
+    from .duties import shared_groups as shared_groups
     from .duties import subscriptions as subscriptions
     from .duties import topic_repair as topic_repair
     from .duties import volume_guard as volume_guard

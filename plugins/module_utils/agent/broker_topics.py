@@ -21,10 +21,13 @@ def compute_key(tenant: str, name: str) -> int:
 
 def count_topics(admin: Endpoint) -> int | None:
     """Return the number of topics; None if the broker does not report it."""
+    return count_rows(admin, f"{_LIST_PATH}?")
+
+
+def count_rows(admin: Endpoint, query: str) -> int | None:
+    """Return the length of a list, whose query ends in ? or &; None if the broker does not report it."""
     try:
-        count = re.search(
-            rb'"total_count": ?(\d+)', admin.get(f"{_LIST_PATH}?limit=1&page=1000000000")[-200:]
-        )
+        count = re.search(rb'"total_count": ?(\d+)', admin.get(f"{query}limit=1&page=1000000000")[-200:])
     except CallFailed:
         return None
     return int(count[1]) if count else None

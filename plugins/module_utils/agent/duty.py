@@ -37,7 +37,9 @@ class Pod:
     def __init__(self, settings: Settings, command: list[str]) -> None:
         self.settings = settings
         self.command = command  # the server's
+        self.server_environment: dict[str, str] = {}  # the variables that ``prepare`` sets for the server
         self.server_pid = 0  # 0 until the server has been started
+        self.server_exit_code = 0  # for ``finish``; 128 and more for a signal
         self.admitted = threading.Event()  # set when the startup probe passes
         self.stopping = threading.Event()  # set it to stop the server and the container
 
@@ -87,6 +89,7 @@ class Duty:
         self.problem = ""  # why the duty does not work; ``status`` shows it
         self.waiting_for = ""  # the startup probe shows it
         self.counters: collections.Counter[str] = collections.Counter()  # the metrics show them
+        self.gauges: dict[str, int] = {}  # further series of the metrics; replace the whole dictionary
         self.progress_at_by_thread: dict[int, float] = {}  # of each step that has not returned
         self._thread_failure, self._thread_failed_at = "", 0.0
 

@@ -53,7 +53,10 @@ def _format_metrics(supervisor: Supervisor) -> str:
         working.append(f'{METRIC_PREFIX}_duty_working{{duty="{duty.name}"}} {is_working:d}')
         for event, count in sorted(duty.counters.copy().items()):
             events.append(f'{METRIC_PREFIX}_events_total{{duty="{duty.name}",event="{event}"}} {count}')
-    return "\n".join([*working, *events, ""])
+    gauges = (
+        f"{METRIC_PREFIX}_{name} {n:d}" for duty in supervisor.duties for name, n in duty.gauges.items()
+    )
+    return "\n".join([*working, *events, *gauges, ""])
 
 
 class Port:

@@ -13,6 +13,7 @@ PROFILE = PROFILES["v0_4"]  # no other profile has an agent
 PORT = 1229
 STARTED_PATH, READY_PATH, ALIVE_PATH = "/started", "/ready", "/alive"
 STATUS_PATH, METRICS_PATH = "/status", "/metrics"
+LAST_WORKING_DIR = "/robustmq/last-working"  # has the certificate with which a playbook saw the broker serve
 
 
 class Settings(t.NamedTuple):

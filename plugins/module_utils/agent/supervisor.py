@@ -52,7 +52,7 @@ class Supervisor:
 
         for number in STOP_SIGNALS:
             signal.signal(number, lambda *_arguments: self.pod.stopping.set())
-        code = self._run_server()
+        code = self.pod.server_exit_code = self._run_server()
         for duty in self.duties:
             self._await_step(duty, "finish")
         return code
@@ -83,7 +83,7 @@ class Supervisor:
     def _run_server(self) -> int:
         command, statuses = self.pod.command, []
         try:
-            pid = start_process(command)
+            pid = start_process(command, self.pod.server_environment)
         except OSError as error:
             write_log_line(f"agent: cannot start the server: {error}")
             return CANNOT_START_EXIT_CODE

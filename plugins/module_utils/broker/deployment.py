@@ -124,6 +124,7 @@ class Deployment(BrokerOperation):
             bool(self._volume.describe() or self._restart_cause or lifecycle.describe_new_agent(current))
             or self._growth.needs_restart
             or self._retention.needs_duty
+            or last_working.needs_certificate(ctx, current, find_tls_secret(ctx, desired, self._changes))
         )
         self._pod = resize.plan_pod(ctx, current, desired, self._may_resize and not must_restart)
         self._needs_start = must_restart or self._pod.needs_start

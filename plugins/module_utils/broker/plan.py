@@ -93,11 +93,9 @@ def plan_objects(
         config.render_config(cluster, access, member_settings, settings.config, overrides, version),
     )
     builder = BrokerObjects(cluster, members.statefulset, settings, image)
-    new_tls_secrets, tls_secret = _read_or_build_tls_secret(members, builder)
+    new_tls_secrets = _check_or_build_tls_secret(members, builder)
     policies = kube.list_objects("NetworkPolicy", cluster.namespace).items
-    statefulset = builder.build_statefulset(
-        access["client_labels"] or {}, tls_secret["data"]["tls.crt"], size
-    )
+    statefulset = builder.build_statefulset(access["client_labels"] or {}, size)
     _check_members_admit_broker(statefulset, access["client_labels"])
     objects = [
         *new_tls_secrets,
@@ -121,8 +119,8 @@ def _check_members_admit_broker(statefulset: Object, client_labels: t.Mapping[st
         raise Refused("bad_input", "The members' NetworkPolicy would not admit the broker's pod.", hint)
 
 
-def _read_or_build_tls_secret(members: Members, builder: BrokerObjects) -> tuple[list[Object], Object]:
-    """Return the Secrets to create, and the Secret to use.
+def _check_or_build_tls_secret(members: Members, builder: BrokerObjects) -> list[Object]:
+    """Return the Secrets to create.
 
     A user who deletes only the TLS Secret wants a new certificate. If the broker's other Secret is gone too,
     both were lost, and devices still trust the certificate in the members' data.
@@ -135,7 +133,8 @@ def _read_or_build_tls_secret(members: Members, builder: BrokerObjects) -> tuple
     )
     secret = kube.get("Secret", secret_name, namespace)
     if secret or secret_name != get_default_tls_secret(name):
-        return [], certificate.check_secret(secret_name, secret)
+        certificate.check_secret(secret_name, secret)
+        return []
     service = f"{name}.{namespace}"
     hosts = (name, service, f"{service}.svc", f"{service}.svc.cluster.local", "localhost")
     secret = builder.build_secret(
@@ -148,7 +147,7 @@ def _read_or_build_tls_secret(members: Members, builder: BrokerObjects) -> tuple
         else:
             fingerprint = certificate.compute_fingerprint(secret["data"])
             secret["metadata"]["annotations"] = {broker_names.FIRST_CERTIFICATE_ANNOTATION: fingerprint}
-    return [secret], secret
+    return [secret]
 
 
 def _build_credentials(kube: Kube, builder: BrokerObjects, login: Login) -> Object:

@@ -10,6 +10,7 @@ RECORD_GUARD, MEMBER_SYNC = "record-guard", "member-sync"
 FULL_VOLUME, LOST_WRITES = "full-volume", "lost-writes"
 INTERNAL_TOPICS, SUBSCRIPTIONS, CRASHED_SESSIONS = "internal-topics", "subscriptions", "crashed-sessions"
 MESSAGE_RETENTION, TOPIC_REPAIR, BROKER_PROBE = "message-retention", "topic-repair", "broker-probe"
+CERTIFICATE_RENEWAL, SHARED_GROUPS, FAILED_TOPICS = "certificate-renewal", "shared-groups", "failed-topics"
 
 # The guard comes first, because later duties write to the volume.
 # The log hold follows the duties that may start a private server.
@@ -23,5 +24,8 @@ BROKER_DUTIES = (
     CRASHED_SESSIONS,
     MESSAGE_RETENTION,
     TOPIC_REPAIR,
+    CERTIFICATE_RENEWAL,
+    SHARED_GROUPS,
+    FAILED_TOPICS,
     BROKER_PROBE,
 )

@@ -74,8 +74,8 @@ codes:
     meaning: |
       The certificate that the broker serves is about to expire, or differs from its Secret. If the certificate has expired, the cluster is unhealthy.
     hint: >-
-      Make sure that the broker's TLS Secret has a renewed certificate, then run the ``broker`` playbook. It restarts the broker, which disconnects all MQTT
-      clients.
+      Make sure that the broker's TLS Secret has a renewed certificate. The agent loads it within minutes, and the ``broker`` playbook at once. Either
+      restarts the broker, which disconnects all MQTT clients.
   plaintext_exposed:
     meaning: |
       A warning: the broker's NodePort or LoadBalancer Service exposes a listener without TLS, because ``pc_broker_expose`` has listed it.

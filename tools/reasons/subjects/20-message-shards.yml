@@ -58,7 +58,7 @@ codes:
       steps are in docs/docsite/rst/broker.rst.
   broker_writes_failed:
     meaning: |
-      A warning on RobustMQ 0.4: the broker could not store some messages, and MQTT 3.1.1 clients got no error. See :doc:`status`.
+      A warning on RobustMQ 0.4: the broker could not store some messages or create their topics, and MQTT 3.1.1 clients got no error. See :doc:`status`.
     hint: >-
       Writes fail while a member that stores topics is down, or while a volume is full. If the count still rises, check the members and the free space on
       the broker's volume. The count returns to 0 when the broker restarts.

@@ -151,7 +151,7 @@ def start(ctx: ModuleContext, members: Members, prepared: PreparedStart) -> None
             if fallback is None:
                 raise
             running, files, failure = _undo(ctx, members, broker.name, fallback, error), fallback.files, error
-    last_working.save(ctx, running, files)
+    (last_working.save if failure else last_working.save_after_start)(ctx, running, files)
     finish_start(ctx, members, broker.name)
     if failure:
         hint = "Correct the variables or the TLS Secret, and run the ``broker`` playbook again."

@@ -47,6 +47,11 @@ PROTECTIONS = {
         "the broker's protection against a power loss", "messages_at_risk", ALLOW_UNKNOWN
     ),
     duties.TOPIC_REPAIR: Protection("the repair of unusable topics", "topic_unusable", ALLOW_UNKNOWN),
+    duties.CERTIFICATE_RENEWAL: Protection(
+        "the loading of renewed certificates", "certificate_outdated", ALLOW_UNKNOWN
+    ),
+    duties.SHARED_GROUPS: Protection("the repair of shared groups", "share_groups_at_risk", ALLOW_UNKNOWN),
+    duties.FAILED_TOPICS: Protection("the count of failed topics", "messages_at_risk", ALLOW_UNKNOWN),
     duties.MESSAGE_RETENTION: Protection(
         "the shortened message retention",
         "messages_at_risk",

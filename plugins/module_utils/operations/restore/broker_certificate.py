@@ -19,12 +19,11 @@ from ...broker.runtime import last_working
 from ...broker.summary import show_steps
 from ...cluster import broker_names, certificate, certificate_copy
 from ...cluster.broker_names import BrokerSettings
-from ...cluster.managed_broker import find_managed_broker, patch_statefulset, request_restart
+from ...cluster.managed_broker import find_managed_broker, request_restart
 from ...cluster.model import Reason
 from ...engine.context import ModuleContext
-from ...engine.message_placement import read_broker_config
 from ...records.manifest import Manifest
-from ...render.broker.render import BrokerObjects, compute_digest
+from ...render.broker.render import BrokerObjects
 
 
 @dataclass(frozen=True)
@@ -183,7 +182,3 @@ def _write_secret(ctx: ModuleContext, members: Members, plan: CertificatePlan, s
         ctx.kube.merge_patch(
             "Secret", ctx.namespace, plan.secret_name, {"metadata": metadata, "data": plan.data}
         )
-    if broker:  # otherwise the next run of the broker playbook would restart the broker once more
-        digest = compute_digest(read_broker_config(ctx, broker.name), plan.data["tls.crt"])
-        template = {"metadata": {"annotations": {broker_names.DIGEST_ANNOTATION: digest}}}
-        patch_statefulset(ctx.kube, broker, {}, {"template": template})

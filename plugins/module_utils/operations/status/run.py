@@ -211,6 +211,7 @@ def _explain_and_report(
         "credentials_expire": ctx.kube.read_credential_expiry() if statefulset else None,
         "messages_flow": None,
         "broker_failed_writes": None,
+        "broker_failed_topics": None,
         "broker_listeners": None,
         "broker_certificate": None,
         "broker_statistics": None,
