@@ -8,5 +8,6 @@ release_summary: |
   2. If you use ``schedule``, run it again, so that the Jobs run this release.
   3. Run ``deploy`` with the cluster's variables. It restarts the members one at a time. A cluster of one member serves no client meanwhile.
   4. If the cluster has a managed broker, run ``broker``. It restarts the broker once, which disconnects all MQTT clients.
-  5. Run ``status``, which must not warn with ``agent_outdated``.
-  6. Run ``backup``, because a restore of an older backup can bring the earlier agent back.
+  5. If you use ``monitoring``, run it again, for the new and changed alerts.
+  6. Run ``status``, which must not warn with ``agent_outdated``.
+  7. Run ``backup``, because a restore of an older backup can bring the earlier agent back.

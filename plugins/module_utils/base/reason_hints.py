@@ -548,8 +548,9 @@ HINT_BY_CODE = {
         "you run ``robustmq.placement_center.broker``."
     ),
     "certificate_outdated": (
-        "Make sure that the broker's TLS Secret has a renewed certificate, then run the ``broker`` "
-        "playbook. It restarts the broker, which disconnects all MQTT clients."
+        "Make sure that the broker's TLS Secret has a renewed certificate. The agent loads it within "
+        "minutes, and the ``broker`` playbook at once. Either restarts the broker, which disconnects all "
+        "MQTT clients."
     ),
     "plaintext_exposed": (
         "Set ``pc_broker_expose`` to {listeners: {mqtt: {internal: true}, mqtts: {}}}, and run the "
@@ -937,8 +938,8 @@ HINT_BY_CODE = {
         "topic as docs/docsite/rst/broker.rst describes."
     ),
     "sync_stalled": (
-        "Check the free space and the speed of the broker's volume, and read the broker's log. Until the "
-        "volume is synced again, a power loss can take more acknowledged messages than usual."
+        "Check the free space and the speed of that pod's volume, and read the pod's log. Until the "
+        "volume is synced again, a power loss can take more acknowledged writes than usual."
     ),
     "messages_on_members": (
         "To keep new topics off the members, use RobustMQ 0.4.10 or 0.4.11 with the managed broker, and "

@@ -2,11 +2,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The agent as a process: its server's life, and duties that fail or hang."""
 
+import importlib
+import inspect
 import os
+import re
 import signal
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils import agent as agent_package
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import duties
 
 from tests.integration.support.eventually import wait_until
 
@@ -128,6 +133,14 @@ def test_a_required_step_is_repeated_until_it_works(tmp_path, step):
         (tmp_path / "healthy").touch()
         wait_until(lambda: agent.get("/started") == (200, ""))
         assert not agent.read_problems()
+
+
+@pytest.mark.parametrize("name", sorted({*duties.MEMBER_DUTIES, *duties.BROKER_DUTIES}))
+def test_every_duty_says_whether_clients_wait_for_it_and_why(name):
+    source = inspect.getsource(
+        importlib.import_module(f".duties.{name.replace('-', '_')}", agent_package.__name__)
+    )
+    assert re.search(r"# .*\n    is_required = |is_required = \w+  # ", source)
 
 
 def test_a_thread_that_fails_is_reported_and_runs_again(tmp_path):
