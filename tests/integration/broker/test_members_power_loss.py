@@ -5,7 +5,7 @@
 import pytest
 
 from tests.integration.log_hold.support import assert_members_complete
-from tests.integration.support.cluster import NAME, kubectl
+from tests.integration.support.cluster import NAME, XFS, kubectl
 from tests.integration.support.members import unplanned
 
 pytestmark = pytest.mark.long
@@ -19,7 +19,7 @@ def read_log(members, pod):
 
 
 def test_leader_waits_for_later_pods_after_a_power_loss_but_not_after_an_eviction(members):
-    members.play_successfully("deploy")
+    members.play_successfully("deploy", **XFS)
     members.write_key("saved", "value")
     with unplanned.cut_power(members, *PODS):
         pass

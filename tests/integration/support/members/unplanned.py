@@ -10,6 +10,7 @@ import os
 import pathlib
 import signal
 import struct
+import subprocess
 import time
 import typing as t
 
@@ -112,12 +113,22 @@ def cut_power(cluster: Cluster, *pods: str) -> t.Iterator[float]:
         for pid in processes:
             with contextlib.suppress(ProcessLookupError):  # a server ends with its agent
                 os.kill(pid, signal.SIGKILL)
-        kubectl("delete", "pod", *pods, "-n", cluster.namespace, "--now")
-        wait_until(
-            lambda: not any(any(pathlib.Path("/sys/fs").glob(f"*/{device}")) for device in devices),
-            message="a volume stays mounted",
-        )
+        kubectl("delete", "pod", *pods, "-n", cluster.namespace, "--now", "--wait=false")
+        wait_until(lambda: all(list(map(_try_to_unmount, devices))), message="a volume stays mounted")
+        wait_until(lambda: not any(cluster.find("pod", pod) for pod in pods), seconds=120, pause=0.5)
         yield cut_at
+
+
+def _try_to_unmount(device: str) -> bool:
+    """Unmount a volume as a reboot would, and return whether its file system is gone.
+
+    The CSI driver cannot unmount an xfs that was shut down, because ``stat`` fails on its mount point.
+    """
+    for mount in reversed(pathlib.Path("/proc/self/mounts").read_text().splitlines()):
+        source, target = mount.split()[:2]
+        if source == f"/dev/{device}":
+            subprocess.run(["umount", "--no-canonicalize", target], check=False, capture_output=True)
+    return not any(pathlib.Path("/sys/fs").glob(f"*/{device}"))
 
 
 def _list_agent_pids(cluster: Cluster, pod: str) -> t.Iterator[int]:
