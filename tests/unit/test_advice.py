@@ -70,7 +70,7 @@ KUBECTL = {
 }
 # Names that belong to other programs or files, and values that no option specification lists.
 EXTERNAL_NAMES = {
-    "absent_over_time count_over_time max_over_time min_over_time": "PromQL functions",
+    "absent_over_time count_over_time last_over_time max_over_time min_over_time": "PromQL functions",
     "clamp_min histogram_quantile label_replace predict_linear": "PromQL functions",
     "lease_holder used_by": "labels of metrics",
     "ansible_python_interpreter": "Ansible's own variable",
