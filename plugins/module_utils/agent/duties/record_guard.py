@@ -30,6 +30,7 @@ from ..volume.folder_watch import watch_folder
 
 PEER_SECONDS = 3.0  # a new pod's network can block its first calls
 CHECK_SECONDS, HURRY_SECONDS = 5.0, 0.05
+IDLE_FACTOR = 4  # the checks of a member that has applied nothing are this much rarer
 CATCH_UP_SECONDS = 2.0
 # The key is a mark's name. A restore checks the keys by their first character, and no other key has the dot.
 ACCEPTED = "accepted"
@@ -51,6 +52,7 @@ class RecordGuard(Duty):
         self._snapshots = pathlib.Path(pod.settings.data_dir, "_snapshot")
         self._quorum_since: float | None = None
         self._targets: dict[str, int] = {}
+        self._applied: dict[str, int] = {}  # at the last check
 
     def prepare(self) -> None:
         if self._marks.checked or self._marks.list_own():
@@ -72,7 +74,8 @@ class RecordGuard(Duty):
         for name in self._marks.list_copied():
             Leaders([member.address]).find(METADATA).write_key(name, ACCEPTED)
             self._marks.remove(name)
-        self._wait_for_snapshot()
+        is_idle, self._applied = get_applied(own) == self._applied, get_applied(own)
+        self._wait_for_snapshot(CHECK_SECONDS * (IDLE_FACTOR if is_idle else 1))
         return HURRY_SECONDS
 
     def _mark_purged_entries(self, member: StoppedMember) -> None:
@@ -125,9 +128,9 @@ class RecordGuard(Duty):
             self.pod.kill_server()
         return HURRY_SECONDS
 
-    def _wait_for_snapshot(self) -> None:
+    def _wait_for_snapshot(self, max_seconds: float) -> None:
         """Sleep until the next check, unless the server is receiving a snapshot or has just received one."""
-        deadline = time.monotonic() + CHECK_SECONDS
+        deadline = time.monotonic() + max_seconds
         while (seconds := deadline - time.monotonic()) > 0:
             with watch_folder(str(self._snapshots)) as sleep_until_write:
                 received = self._snapshots.glob("*.recv.bin")

@@ -13,7 +13,7 @@ from .file_sync import FileSync, WritesLost
 from .folder_watch import wake, watch_folder
 
 SYNC_SECONDS = 0.1  # a power loss takes the writes of this time, and those during one sync
-IDLE_SECONDS = 2.0  # between two rounds without a write
+IDLE_SECONDS = 10.0  # between two rounds without a write
 
 
 class SyncingDuty(Duty):
