@@ -155,7 +155,7 @@ def test_only_real_failures_of_topic_creations_are_counted(members, broker):
     status = run_status(members)
     assert status["broker_failed_topics"] == 0 and "duty_failed" not in status["codes"]
 
-    pods = [f"placement-center-{ordinal}" for ordinal in range(3)]
+    pods = [f"placement-center-{ordinal}" for ordinal in members.ordinals]
     with RawClient(broker.address, broker.superuser, "sensor", clean=True, keep_alive=600) as client:
         client.socket.settimeout(60)
         for pod in pods:
