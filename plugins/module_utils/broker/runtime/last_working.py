@@ -154,7 +154,11 @@ def put_back(ctx: ModuleContext, broker: Broker, saved: LastWorking) -> Broker:
         )
         _find_tls_mount(template)["name"] = COPY_VOLUME
 
-    if not has_agent(container):
+    if has_agent(container):
+        # The apply would own the values that it changes here, and the next run's apply would remove them.
+        spec = {"initContainers": template["spec"]["initContainers"]}
+        patch_statefulset(kube, broker, {}, {"template": {"spec": spec}})
+    else:
         _remove_agent(ctx, broker)
     metadata = {key: broker.statefulset["metadata"][key] for key in ("name", "namespace", "uid", "labels")}
     member_count = len(toml.parse(files.config)["meta_addrs"])
