@@ -5,6 +5,7 @@ security_fixes:
   - >-
     A last will to ``$SYS/events`` could block the broker's start, take another client's session offline, or change its subscriptions at the next start. The
     agent now ignores every event that a client has written.
+  - A client could keep every server from starting with about 70 shared subscriptions that have long names. The agent now deletes such groups.
   - Clients now wait while the broker's internal topics, which contain last wills and addresses, are not hidden.
 bugfixes:
   - >-

@@ -168,3 +168,12 @@ def test_only_real_failures_of_topic_creations_are_counted(members, broker):
     wait_until(lambda: f"{FAILED_TOPICS} 1" in read_agent(broker, "/metrics"), seconds=2 * READINGS_SECONDS)
     status = run_status(members)
     assert status["broker_failed_topics"] == 1 and "broker_writes_failed" in status["codes"]
+
+
+def test_no_client_keeps_the_broker_from_starting_with_long_group_names(broker):
+    with RawClient(broker.address, broker.superuser, "long names", clean=True) as client:
+        client.socket.settimeout(60)
+        for first in range(0, 80, 10):
+            client.subscribe(*(f"$share/{'x' * 60000}{number}/unused" for number in range(first, first + 10)))
+    broker.crash()
+    broker.assert_delivers("after long names")

@@ -30,6 +30,8 @@ REFILLED_CAPACITY = MIN_CAPACITY + 20
 LOW_CAPACITY = 50
 # A server cannot start if the list of all groups exceeds 4 MiB, so placeholders must stay well below that.
 MAX_LIST_BYTES = 3 << 20
+# Clients' groups are deleted above these sizes of the list. Long names must leave room for placeholders.
+_DELETION_BYTES, _LONG_NAME_DELETION_BYTES, _LONG_NAME_BYTES = 7 << 19, 2 << 20, 1000
 _RECORD_BYTES, _PLACEHOLDER_BYTES = 70, 130  # the first is without the tenant and the name
 
 
@@ -76,6 +78,7 @@ class GroupPlan(t.NamedTuple):
     is_full: bool  # rows are missing, but the list of groups may not grow
     to_delete: list[ShareGroup]
     unserved: list[str]  # the clients' groups that the broker does not lead; created last
+    excess: t.Sequence[str] = ()  # the stored groups that would keep a server from starting
 
     @property
     def tenant_suffix(self) -> str:
@@ -126,26 +129,48 @@ def plan_groups(
 
     :param nodes: the ids of the registered nodes. A broker that has never started is not among them.
     """
-    stored: dict[str, list[ShareGroup]] = collections.defaultdict(list)
-    needed: dict[str, set[str]] = collections.defaultdict(set, {TENANT: set()})
-    free_bytes = MAX_LIST_BYTES
-    for group in groups:
-        stored[group.counted_tenant].append(group)
-        free_bytes -= _RECORD_BYTES + len(f"{group.tenant}{group.name}".encode())
-        if group.is_mqtt and "/" in group.name:
-            needed[group.tenant].add(group.name)
+    listed = list(groups)
+    names = {(group.tenant, group.name) for group in listed if group.is_mqtt and "/" in group.name}
+    other_bytes = sum(_measure(*group[:2]) for group in listed if group[:2] not in names)
     for each in subscriptions:  # a killed run, or the server after 7 idle days, may have deleted the group
         name = each.topic_filter.removeprefix(SHARE_PREFIX)
         if name != each.topic_filter and "/" in name:
-            needed[each.tenant].add(name)
+            names.add((each.tenant, name))
+    excess = _find_excess(names, other_bytes)
+    stored: dict[str, list[ShareGroup]] = collections.defaultdict(list)
+    needed: dict[str, set[str]] = {TENANT: set()} | {tenant: set() for tenant, _name in names}
+    free_bytes = MAX_LIST_BYTES
+    for group in listed:
+        if group[:2] not in excess:
+            stored[group.counted_tenant].append(group)
+            free_bytes -= _measure(group.tenant, group.name)
+    for tenant, name in names - excess:
+        needed[tenant].add(name)
     plans = []
     for tenant in sorted(needed):
         plan = _plan_tenant(tenant, stored[tenant], needed[tenant], nodes, broker)
+        plan = plan._replace(
+            excess=[each.name for each in listed if each.tenant == tenant and each[:2] in excess]
+        )
         row_bytes = max(1, plan.member_count) * (_PLACEHOLDER_BYTES + len(tenant.encode()))
         rows = max(0, min(plan.missing_rows, free_bytes // row_bytes))
         free_bytes -= rows * row_bytes
         plans.append(plan._replace(missing_rows=rows, is_full=plan.missing_rows > 0 and not rows))
     return plans
+
+
+def _measure(tenant: str, name: str) -> int:
+    return _RECORD_BYTES + len(f"{tenant}{name}".encode())
+
+
+def _find_excess(names: set[tuple[str, str]], other_bytes: int) -> set[tuple[str, str]]:
+    """Return the clients' groups for which the list has no room. Shorter names come first."""
+    excess, total = set(), other_bytes
+    for size, name in sorted((_measure(*name), name) for name in names):
+        total += size
+        if total > (_LONG_NAME_DELETION_BYTES if size > _LONG_NAME_BYTES else _DELETION_BYTES):
+            excess.add(name)
+    return excess
 
 
 def _plan_tenant(

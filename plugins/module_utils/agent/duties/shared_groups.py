@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import time
 import typing as t
@@ -39,6 +40,12 @@ class SharedGroups(Duty):
         self._count: int | None = None  # of the clients' groups before the last round
         self._round_due_at = 0.0
 
+    def prepare(self) -> None:
+        """Delete the groups that would keep the server from starting."""
+        with contextlib.suppress(CallFailed):
+            leader = find_leader(self, DATA)
+            self._delete_excess(leader, self._read_plans(leader, reads_subscriptions=False))
+
     def tick(self) -> float:
         while not self.pod.admitted.wait(10):
             self.report_progress()
@@ -49,17 +56,12 @@ class SharedGroups(Duty):
         # Only a deleted group must be found through the subscriptions, whose list can be long.
         reads_subscriptions = is_due or (count or 0) < (self._count or 0)
         leader, started_at = find_leader(self, DATA), time.thread_time()
-
-        def read_list(call: GrpcCall, decode: t.Callable[[bytes], T]) -> t.Iterator[T]:
-            return decode_readable(leader.stream(call, LIST_SECONDS), decode)
-
-        plans = share_groups.read_plans(read_list, read_broker_id(self.pod.settings), reads_subscriptions)
+        plans = self._read_plans(leader, reads_subscriptions)
         rest_seconds = min(REST_FACTOR * (time.thread_time() - started_at), LIST_SECONDS)
         due_at = now + ROUND_SECONDS if reads_subscriptions else self._round_due_at
-        self._round_due_at, before = (
-            0,
-            self.counters.total(),
-        )  # an error may come between a group's two writes
+        self._round_due_at = 0  # an error may come between a group's two writes
+        before = self.counters.total()
+        self._delete_excess(leader, plans)
         self._backoff.start_round(now)
         # The playbooks prepare a tenant's first groups, so a cluster without any gets no writes from here.
         problems = [self._repair(leader, plan, now) for plan in plans if plan.group_count]
@@ -68,6 +70,20 @@ class SharedGroups(Duty):
             self._round_due_at = min(due_at, self._backoff.next_due_at)
         self._count = count
         return max(POLL_SECONDS, rest_seconds)
+
+    def _read_plans(self, leader: Endpoint, reads_subscriptions: bool) -> list[GroupPlan]:
+        def read_list(call: GrpcCall, decode: t.Callable[[bytes], T]) -> t.Iterator[T]:
+            return decode_readable(leader.stream(call, LIST_SECONDS), decode)
+
+        return share_groups.read_plans(read_list, read_broker_id(self.pod.settings), reads_subscriptions)
+
+    def _delete_excess(self, leader: Endpoint, plans: list[GroupPlan]) -> None:
+        if calls := [
+            build_group_request("Delete", plan.tenant, name) for plan in plans for name in plan.excess
+        ]:
+            self.log(f"deleting {len(calls)} group(s), because no server could start with so many names")
+        for call in calls:
+            self._write(leader, "excess_deleted", [call])
 
     def _repair(self, leader: Endpoint, plan: GroupPlan, now: float) -> str:
         """Make the writes that are due. Return the problem if a repair has not lasted or is impossible."""

@@ -52,7 +52,7 @@ def lose_power(world):
         pytest.param({"leader": 2}, {2: {"index": 5003}}, 0, "", id="a follower"),
         pytest.param({}, {2: {}, 3: {"index": 4990}}, 0, "", id="the longest log"),
         pytest.param({}, {2: {}, 3: {"index": 5001}}, 900, "member 3 has a longer", id="a shorter log"),
-        pytest.param({}, {2: {}, 3: {"index": 5001, "term": 2}}, 0, "", id="the election has begun"),
+        pytest.param({}, {2: {}, 3: {"index": 5001, "term": 2}}, 0, "", id="the election has started"),
         pytest.param({}, {2: {"term": 2}, 3: {"index": 5001}}, 0, "3 has a longer", id="the wrong candidate"),
         pytest.param({}, {2: {}}, 0, "waiting for member 3", id="a late voter"),
         pytest.param({}, {2: {}}, PEER_SECONDS, "", id="a dead voter"),

@@ -170,3 +170,14 @@ def test_groups_are_left_alone_while_another_broker_is_registered(world):
     world.nodes.append(build_record(102, ("broker",)))
     world.subscribe(["a/jobs"])
     assert world.run() == 0
+
+
+@pytest.mark.parametrize("is_starting", [True, False])
+def test_no_client_makes_the_list_of_groups_too_long_for_a_servers_start(world, is_starting):
+    world.subscribe(["ordinary/jobs", *build_names("x" * 60000, 80)])
+    world.duty.prepare() if is_starting else world.run()
+    names = [each.name for each in world.store.groups.values()]
+    assert "ordinary/jobs" in names and sum(map(len, names)) < share_groups.MAX_LIST_BYTES
+    world.run(seconds=600)
+    assert world.run(seconds=600) == 0 and world.list_leaders() == {BROKER}
+    assert world.subscribe(["later/jobs"]) == {BROKER}
