@@ -5,9 +5,9 @@
 SERVER=PATH selects a real server instead of the reference member. The cluster has default variables, except
 for a node port and small volumes that take 50 seconds (or MOVE_SECONDS) to leave a node.
 
-Two parts run alone, on volumes of the default size. ``long`` adds random operations to the evictions and
+Three parts run alone, on volumes of the default size. ``long`` adds random operations to the evictions and
 crashes, and fails on a false alarm, a lost message or an unusable topic. ``rate`` measures how much the
-agent lowers the broker's highest message rate.
+agent lowers the broker's highest message rate, and ``idle`` what the agents cost without a client.
 """
 
 from __future__ import annotations
@@ -117,17 +117,22 @@ def measure_event(cluster: RealCluster, sensors: Sensors, name: str) -> bool:
     )
 
 
+def report_costs(cluster: RealCluster) -> t.Iterator[bool]:
+    """Yield whether the cost of a member's agent, and then the broker's, meets its target."""
+    for pod in (f"{NAME}-2", POD):
+        percent, size = measure_cost(cluster, pod)
+        text = f"agent and probes of {pod}: {percent:.1f}% of a core, at most {size:.1f} MiB"
+        yield report_result(
+            text, check_at_most(percent, MAX_CORE_PERCENT), check_at_most(size, MAX_MEBIBYTES)
+        )
+
+
 def run_part(
     cluster: RealCluster, sensors: Sensors, part: str, options: argparse.Namespace
 ) -> t.Iterator[bool]:
     """Yield whether each of the part's measurements meets its target."""
     if part == "cost":
-        for pod in (f"{NAME}-2", POD):
-            percent, size = measure_cost(cluster, pod)
-            text = f"agent and probes of {pod}: {percent:.1f}% of a core, at most {size:.1f} MiB"
-            yield report_result(
-                text, check_at_most(percent, MAX_CORE_PERCENT), check_at_most(size, MAX_MEBIBYTES)
-            )
+        yield from report_costs(cluster)
         print(f"without an event: {sensors.measure()}", flush=True)
     elif options.plain:
         EVENTS[part].run(cluster)
@@ -156,6 +161,13 @@ def run_rates(options: argparse.Namespace) -> bool:
     return report_result(text, check_at_most(percent, MAX_RATE_PERCENT))
 
 
+def run_idle(options: argparse.Namespace) -> bool:
+    """Print the agents' cost in a new cluster without clients, and return whether the targets are met."""
+    with contextlib.ExitStack() as stack:
+        results = list(report_costs(deploy_cluster(stack, options, is_large=True)))
+    return all(results)
+
+
 def run_long(options: argparse.Namespace) -> bool:
     """Do the long run on a new cluster, and return whether it passed."""
     plan = long_run.Plan(options.events, options.seed, options.minutes, options.rounds)
@@ -164,7 +176,7 @@ def run_long(options: argparse.Namespace) -> bool:
         return long_run.run_plan(cluster, stack.enter_context(build_sensors(cluster, options.seed)), plan)
 
 
-SEPARATE_PARTS = {"long": run_long, "rate": run_rates}
+SEPARATE_PARTS = {"long": run_long, "rate": run_rates, "idle": run_idle}
 
 
 def main(arguments: t.Sequence[str]) -> int:
