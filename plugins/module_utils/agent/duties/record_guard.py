@@ -114,7 +114,7 @@ class RecordGuard(Duty):
     def _stop_if_others_have_quorum(self, own: Status) -> float:
         """Return the seconds until the next check."""
         peers, now = read_peers(own), time.monotonic()
-        if not (rules.have_quorum(peers) and rules.is_voter(own)):
+        if not rules.may_stop(own, peers):
             self._quorum_since = None
             return 0.5
         if self._quorum_since is None:

@@ -8,7 +8,7 @@ import typing as t
 
 from ...server.missing_records import has_only_offsets
 from ..settings import PROFILE
-from .raft_status import Status
+from .raft_status import Status, get_own_id
 
 KEPT_ENTRIES = PROFILE.raft_snapshots.lag_threshold_entries
 Indexes: t.TypeAlias = t.Mapping[str, int]  # by raft group
@@ -56,11 +56,25 @@ def have_quorum(peers: t.Mapping[int, Status]) -> bool:
     )
 
 
+def may_stop(own: Status, peers: t.Mapping[int, Status]) -> bool:
+    """Return whether the others have a quorum, also after a damaged member with a lower id has stopped."""
+
+    def is_damaged(peer: Status) -> bool:
+        log_ends = {group: view.last_log or 0 for group, view in peer.items()}
+        return bool(
+            find_purged_entries(log_ends, [own, *peers.values()]) or find_installed_snapshots(peer, {})
+        )
+
+    own_id = get_own_id(own) or 0
+    staying = {node: peer for node, peer in peers.items() if node > own_id or not is_damaged(peer)}
+    return _is_voter(own) and have_quorum(staying)
+
+
 def _can_vote(status: Status, group: str) -> bool:
     return group in status and status[group].running and status[group].last_log is not None
 
 
-def is_voter(own: Status) -> bool:
+def _is_voter(own: Status) -> bool:
     """Return whether the member has joined every raft group. Stopping it earlier would break its join."""
     return all(view.voters and all(view.id in voters for voters in view.voters) for view in own.values())
 

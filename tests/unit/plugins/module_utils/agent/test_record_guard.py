@@ -106,6 +106,18 @@ def test_of_two_members_without_records_the_lower_one_stops_first_and_starts_las
     assert rules.compute_start_delay(1, [2, 3]) > rules.compute_start_delay(2, [1, 3]) + 1
 
 
+@pytest.mark.parametrize(
+    ("other", "is_damaged"),
+    [({}, False), ({"index": 2000}, True), ({"purged": 4900, "snapshot": 4900}, True)],
+    ids=["healthy", "needs a snapshot", "has received one"],
+)
+def test_member_keeps_running_while_a_damaged_member_with_a_lower_id_has_yet_to_stop(other, is_damaged):
+    leader = {1: build_status(1, leader=1, purged=3900, snapshot=4900)}
+    third, second = (build_status(node, leader=1) for node in (3, 2))
+    assert rules.may_stop(third, leader | {2: build_status(2, leader=1, **other)}) != is_damaged
+    assert rules.may_stop(second, leader | {3: build_status(3, leader=1, **other)})
+
+
 def test_returning_member_never_starts_if_the_leader_has_purged_its_entries(world):
     assert run_healthy(world) == [REAL] and run_healthy(world) == [REAL]
     world.report(2, index=6100, purged=5100)
