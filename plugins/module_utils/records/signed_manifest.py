@@ -35,8 +35,11 @@ MAX_ANNOTATION_BYTES = 250_000  # all annotations of one object together are lim
 SigningKeys = tuple[bytes, ...]
 
 
-class GuessableKey(bytes):
-    """Text that an earlier release took for a key, such as a comment. What it signed counts as unsigned."""
+class GuessableKey:
+    """Marks text that an earlier release took for a key, such as a comment. Its signatures count as none.
+
+    Python 3.11 allows only one base class that derives from ``bytes``.
+    """
 
 
 @dataclass(frozen=True)
