@@ -24,7 +24,7 @@ from ..peers import read_peers, read_status
 from ..record_marks import RecordMarks
 from ..rules import record_guard as rules
 from ..rules.member_probes import explain_lag, find_targets
-from ..rules.raft_status import Status, get_applied, get_own_id, list_peers
+from ..rules.raft_status import Status, get_applied, get_log_ends, get_own_id, list_peers
 from ..stopped_member import StoppedMember
 from ..volume.folder_watch import watch_folder
 
@@ -83,7 +83,7 @@ class RecordGuard(Duty):
         while not (peers := member.read_peers()) and member.addresses and time.monotonic() < deadline:
             self.wait("starting: no other member answers", 0.2)
         if rules.find_purged_entries(self._marks.checked, peers.values()):  # the log is longer than that
-            log_ends = {group: view.last_log or 0 for group, view in member.read_stored_status().items()}
+            log_ends = get_log_ends(member.read_stored_status())
             self._marks.add(rules.find_purged_entries(log_ends, member.read_peers().values()))
 
     def _wait_while_others_have_quorum(self, member: StoppedMember) -> None:

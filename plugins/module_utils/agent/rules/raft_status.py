@@ -29,6 +29,11 @@ def get_applied(status: Status) -> dict[str, int]:
     return {group: view.applied for group, view in status.items() if view.applied is not None}
 
 
+def get_log_ends(status: Status) -> dict[str, int]:
+    """Return the last index of each raft group's log; 0 for an empty log."""
+    return {group: view.last_log or 0 for group, view in status.items()}
+
+
 def find_stopped_group(status: Status) -> str:
     """Return a group in which raft has stopped; empty if there is none, or if the format is unknown."""
     return next((group for group, view in status.items() if view.id is not None and not view.running), "")

@@ -8,7 +8,7 @@ import typing as t
 
 from ...server.missing_records import has_only_offsets
 from ..settings import PROFILE
-from .raft_status import Status, get_own_id
+from .raft_status import Status, get_log_ends, get_own_id
 
 KEPT_ENTRIES = PROFILE.raft_snapshots.lag_threshold_entries
 Indexes: t.TypeAlias = t.Mapping[str, int]  # by raft group
@@ -60,10 +60,8 @@ def may_stop(own: Status, peers: t.Mapping[int, Status]) -> bool:
     """Return whether the others have a quorum, also after a damaged member with a lower id has stopped."""
 
     def is_damaged(peer: Status) -> bool:
-        log_ends = {group: view.last_log or 0 for group, view in peer.items()}
-        return bool(
-            find_purged_entries(log_ends, [own, *peers.values()]) or find_installed_snapshots(peer, {})
-        )
+        needs_snapshot = find_purged_entries(get_log_ends(peer), [own, *peers.values()])
+        return bool(needs_snapshot or find_installed_snapshots(peer, {}))
 
     own_id = get_own_id(own) or 0
     staying = {node: peer for node, peer in peers.items() if node > own_id or not is_damaged(peer)}
