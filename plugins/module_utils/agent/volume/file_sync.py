@@ -28,6 +28,10 @@ class FileSync:
         """Return whether the last ``sync_database`` has found that all writes go to ``database_folder``."""
         return bool(self._newest_log)
 
+    def is_busy(self) -> bool:
+        """Return whether the last ``is_unchanged`` has found a write."""
+        return not self._quiet_rounds
+
     def is_unchanged(self) -> bool:
         """Return True if ``sync_database`` has nothing to do. That is cheaper than calling it."""
         previous, self._signature = self._signature, ()

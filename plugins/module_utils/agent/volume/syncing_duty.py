@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import threading
 import time
 
@@ -67,10 +68,14 @@ class SyncingDuty(Duty):
         while True:
             started_at, is_last = time.monotonic(), self._has_exited
             self._due_since = self._due_since or started_at
-            with watch_folder(self.files.database_folder) as sleep_until_write:
+            # While the writes continue, a watch would only add to the cost of each round.
+            watch = (
+                contextlib.nullcontext() if self.files.is_busy() else watch_folder(self.files.database_folder)
+            )
+            with watch as sleep_until_write:
                 if not self._run_round(is_last) or is_last:
                     return
-                if self._due_since is None and self.can_rest():
+                if sleep_until_write and self._due_since is None and self.can_rest():
                     sleep_until_write(IDLE_SECONDS)
             time.sleep(max(0, started_at + SYNC_SECONDS - time.monotonic()))
 
