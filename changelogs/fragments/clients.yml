@@ -14,4 +14,5 @@ bugfixes:
   - Two subscriptions such as ``cmd`` of client ``site/a`` and ``a/cmd`` of client ``site`` no longer cause endless raft writes.
   - One subscription or last will with megabytes of data no longer stops a duty of the agent.
   - Crashed subscribers now also keep their messages where SELinux or gVisor denies the kernel's diagnostics socket.
+  - A server no longer exits at its start, and fails a first ``deploy``, because an outgoing connection has taken its HTTP port.
   - A thread of the agent that fails now starts again, and ``status`` warns with ``duty_failed``.

@@ -12,6 +12,7 @@ import sys
 from .duty import Duty, Pod, start_thread
 from .endpoints import Port
 from .settings import Settings
+from .sockets import reserve_port
 from .supervisor import Supervisor
 
 
@@ -41,7 +42,8 @@ def main() -> None:
     pod = Pod(Settings(**json.loads(sys.argv[1])), sys.argv[2:])
     supervisor = Supervisor(pod, [create_duty(pod, name) for name in pod.settings.duties])
     start_thread(Port(supervisor).serve)
-    os._exit(supervisor.run())  # a duty's thread may hang
+    with reserve_port(pod.settings.http_port):  # 58080 is an ephemeral port, and the server exits without it
+        os._exit(supervisor.run())  # a duty's thread may hang
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import socket
 import threading
 import time
@@ -67,6 +68,15 @@ def _resolve(host: str, port: int, timeout_seconds: float) -> t.Sequence[t.Any]:
             del _Lookup.running[new.key]
     lookup.done.wait(timeout_seconds)
     return lookup.addresses
+
+
+def reserve_port(port: int) -> socket.socket:
+    """Return a socket that keeps a port from outgoing connections. A server can still listen on the port."""
+    holder = socket.socket()
+    holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    with contextlib.suppress(OSError):  # the server reports a port that is in use
+        holder.bind(("", port))
+    return holder
 
 
 def open_socket(host: str, port: int, timeout_seconds: float) -> DeadlineSocket:

@@ -17,6 +17,7 @@ from ...server.profiles import Profile
 from .rules import CLIENT_ROLE, TARGET_ROLE
 
 DEADLINE_SECONDS = 1200  # ends the pods of a killed run
+TARGET_HTTP_PORT = 1227  # below the ports that Linux gives to outgoing connections
 CONNECTS, BLOCKED = "connects", "blocked"  # the client's containers, which run in this order
 RUN_LABEL = f"{KEY_PREFIX}network-test"  # identifies the client of one test
 
@@ -50,6 +51,8 @@ def build_target(policy: Object, members: Object, profile: Profile) -> Object:
     hostname = f"{members['metadata']['name']}-{profile.first_ordinal}"
     host = "127.0.0.1" if profile.node_id_env_var else hostname
     config = profile.build_base_config("network-test", {1: f"{host}:{profile.grpc_port}"})
+    if "http_port" in config:  # one of the server's own connections could take its usual port first
+        config["http_port"] = TARGET_HTTP_PORT
     files = {
         profile.config_file: toml.render(config | profile.build_log_config_section()),
         **render_logger_config(profile, "error"),

@@ -7,6 +7,7 @@ import inspect
 import os
 import re
 import signal
+import socket
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -15,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server i
 
 from tests.integration.support.eventually import wait_until
 
-from .agent_process import AgentProcess
+from .agent_process import AgentProcess, find_free_port
 
 SERVER = ("sh", "-c", "trap 'echo asked to stop; exit 5' TERM; echo serving; sleep 600 & wait")
 WITNESS = """
@@ -181,6 +182,15 @@ def test_agent_exits_with_the_servers_status(tmp_path, command, code):
     with AgentProcess(tmp_path, ["witness"], WITNESS, command) as agent:
         assert agent.process.wait(30) == code
         assert agent.read_log().endswith("stopping=False\n")
+
+
+def test_no_connection_takes_the_servers_http_port_before_the_server_listens(tmp_path):
+    port = find_free_port()
+    with AgentProcess(tmp_path, [], command=SERVER, http_port=port) as agent, socket.socket() as client:
+        agent.wait_for_log("serving")
+        with pytest.raises(OSError, match="in use"):
+            client.bind(("", port))
+        socket.create_server(("", port)).close()
 
 
 def test_server_starts_with_default_signal_handling_and_without_the_agents_files(tmp_path):
