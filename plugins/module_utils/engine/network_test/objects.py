@@ -45,14 +45,14 @@ def _build_pod(owner: Object, statefulset: Object, profile: Profile, role: str, 
     return pod
 
 
-def build_target(policy: Object, members: Object, profile: Profile) -> Object:
+def build_target(policy: Object, members: Object, profile: Profile, tested_ports: t.Container[int]) -> Object:
     """Return an empty server with the members' labels, which stands in for them before their first start."""
     # A server that is not given its raft id finds its host name among the peers.
     hostname = f"{members['metadata']['name']}-{profile.first_ordinal}"
     host = "127.0.0.1" if profile.node_id_env_var else hostname
     config = profile.build_base_config("network-test", {1: f"{host}:{profile.grpc_port}"})
-    if "http_port" in config:  # one of the server's own connections could take its usual port first
-        config["http_port"] = TARGET_HTTP_PORT
+    if "http_port" in config and config["http_port"] not in tested_ports:
+        config["http_port"] = TARGET_HTTP_PORT  # the server's own connections could take the usual one first
     files = {
         profile.config_file: toml.render(config | profile.build_log_config_section()),
         **render_logger_config(profile, "error"),

@@ -147,13 +147,10 @@ class _Test:
         ctx.progress.log(f"testing that NetworkPolicy {guarded.name} blocks other pods")
         delete_leftovers(ctx)
         with contextlib.ExitStack() as cleanup:
-            servers = (
-                [self._start_stand_in(cleanup, guarded.own_policy)] if use_stand_in else self._read_servers()
-            )
+            policy = guarded.own_policy
+            servers = [self._start_stand_in(cleanup, policy, ports)] if use_stand_in else self._read_servers()
             hosts = [pod["status"]["podIP"] for pod in servers]
-            client = objects.build_client(
-                guarded.own_policy, self.members, self.profile, run_id, hosts, ports
-            )
+            client = objects.build_client(policy, self.members, self.profile, run_id, hosts, ports)
             if not self._is_blocked_without_admission(cleanup, self._create(cleanup, client), servers):
                 raise self._build_open_error(replace(guarded, ports=ports), example, servers[0])
 
@@ -180,8 +177,10 @@ class _Test:
             return ready
         raise self._build_untested_error(f"no pod of StatefulSet {self.guarded.name} is Ready")
 
-    def _start_stand_in(self, cleanup: contextlib.ExitStack, policy: Object) -> Object:
-        pod = self._create(cleanup, objects.build_target(policy, self.members, self.profile))
+    def _start_stand_in(
+        self, cleanup: contextlib.ExitStack, policy: Object, ports: tuple[int, ...]
+    ) -> Object:
+        pod = self._create(cleanup, objects.build_target(policy, self.members, self.profile, ports))
         return self._wait_for_start(pod, self.profile.container_name)
 
     def _create(self, cleanup: contextlib.ExitStack, obj: Object) -> Object:

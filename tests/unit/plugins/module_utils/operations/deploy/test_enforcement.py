@@ -2,9 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which NetworkPolicies make a new test necessary, which ports are tested, and the advice for a platform."""
 
+import tomllib
+
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.network_test import (
+    objects,
     platforms,
     rules,
 )
@@ -105,3 +108,13 @@ def test_empty_server_has_ended_as_soon_as_its_container_has(role, phase, state,
     status = {"phase": phase, "containerStatuses": [{"name": profile.container_name, "state": state}]}
     pod = {"metadata": {"labels": {names.ROLE_LABEL: role}}, "status": status}
     assert rules.has_target_ended(pod, profile) is has_ended
+
+
+@pytest.mark.parametrize("tested, http_port", [((1228, 1779), 1227), ((58080,), 58080)])
+def test_empty_server_avoids_the_ephemeral_http_port_unless_that_port_is_tested(tested, http_port):
+    profile, members = PROFILES["v0_4"], build_ports().statefulset
+    members["metadata"]["namespace"] = "mq"
+    server = {"name": profile.container_name, "image": "server", "resources": {}}
+    members["spec"]["template"]["spec"]["containers"][0] |= server
+    files = objects.build_target(OWN, members, profile, tested)["metadata"]["annotations"]
+    assert tomllib.loads(files[profile.config_file])["http_port"] == http_port
