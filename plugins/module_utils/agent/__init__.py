@@ -12,6 +12,7 @@ if t.TYPE_CHECKING:
     from . import install as install
     from . import main as main
     from .duties import broker_probe as broker_probe
+    from .duties import call_relay as call_relay
     from .duties import certificate_renewal as certificate_renewal
     from .duties import crashed_sessions as crashed_sessions
     from .duties import engine_role as engine_role

@@ -12,7 +12,8 @@ from ..server.mqtt_records import TENANT, Topic, build_request, decode_topic
 from ..server.protocol import MalformedReply
 from .duty import Duty
 from .grpc import TIMEOUT_SECONDS, Endpoint
-from .leaders import METADATA, Leaders, read_config
+from .leaders import Leaders, read_config
+from .rules.raft_status import METADATA
 from .settings import PROFILE, Settings
 
 T = t.TypeVar("T")

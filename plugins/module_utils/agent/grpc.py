@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Calls one server over gRPC-Web or its admin API, with a deadline and a bounded reply."""
 
-# ``_request`` closes its connection through an ExitStack, which pylint does not follow.
+# ``request`` closes its connection through an ExitStack, which pylint does not follow.
 # pylint: disable=contextmanager-generator-missing-cleanup
 
 from __future__ import annotations
@@ -10,6 +10,7 @@ from __future__ import annotations
 import contextlib
 import http.client
 import re
+import socket
 import time
 import typing as t
 
@@ -52,13 +53,14 @@ class Endpoint:
         self.address = address
         self._connection: http.client.HTTPConnection | None = None
         self._used_at = 0.0
+        self._socket: socket.socket | None = None  # of the last request
 
     def __del__(self) -> None:
         self.close()
 
     def call(self, call: GrpcCall, timeout_seconds: float = TIMEOUT_SECONDS) -> bytes:
         """Return the message of a successful reply."""
-        with self._request(*call, timeout_seconds) as (status, headers, chunks):
+        with self.request(*call, timeout_seconds) as (status, headers, chunks):
             body = _join(chunks)
             protocol.raise_if_call_failed(status, headers, body)
             return protocol.extract_first_message(body)
@@ -67,7 +69,7 @@ class Endpoint:
         """Yield the records of a list as they arrive. The list is complete only if no error follows."""
         records: list[bytes] = []
         decoder = RecordStreamDecoder(records.append)
-        with self._request(*call, timeout_seconds) as (_status, headers, chunks):
+        with self.request(*call, timeout_seconds) as (_status, headers, chunks):
             for chunk in chunks:
                 decoder.feed(chunk)
                 yield from records
@@ -94,7 +96,7 @@ class Endpoint:
     def read_status(self, timeout_seconds: float = TIMEOUT_SECONDS) -> dict[str, RaftGroupView]:
         """Return a member's raft status, by raft group."""
         request = PROFILE.raft_status_path, protocol.encode_frame(b"")
-        with self._request(*request, timeout_seconds) as (status, headers, chunks):
+        with self.request(*request, timeout_seconds) as (status, headers, chunks):
             return metrics.parse_raft_status_reply(PROFILE, status, headers, _join(chunks))
 
     def read_key(self, key: str) -> str:
@@ -111,6 +113,12 @@ class Endpoint:
         """Store a raft key."""
         self.call(GrpcCall(f"{PROFILE.kv_service}/Set", protocol.encode_kv_set_request(key, value)))
 
+    def abort(self) -> None:
+        """Make another thread's call fail. The server then stops working on it."""
+        if self._socket:
+            with contextlib.suppress(OSError):
+                self._socket.shutdown(socket.SHUT_RDWR)
+
     def close(self) -> None:
         """Close the connection. The next call opens another."""
         if self._connection:
@@ -121,19 +129,20 @@ class Endpoint:
     def _request_admin_api(
         self, path: str, body: bytes | None, timeout_seconds: float
     ) -> t.Iterator[t.Iterator[bytes]]:
-        with self._request(path, body, timeout_seconds, _JSON_HEADERS) as (status, _headers, chunks):
+        with self.request(path, body, timeout_seconds, _JSON_HEADERS) as (status, _headers, chunks):
             if status != 200:
                 raise ValueError(f"The server answered with HTTP {status}.")
             yield chunks
 
     @contextlib.contextmanager
-    def _request(
+    def request(
         self,
         path: str,
         body: bytes | None,
         timeout_seconds: float,
         headers: dict[str, str] = GRPC_WEB_HEADERS,
     ) -> t.Iterator[tuple[int, dict[str, str], t.Iterator[bytes]]]:
+        """Yield a reply's HTTP status, headers and chunks. A ValueError in the block fails the call."""
         deadline = time.monotonic() + timeout_seconds
         if time.monotonic() - self._used_at > 1.5:  # a server that has restarted would fail the call
             self.close()
@@ -144,6 +153,7 @@ class Endpoint:
                 on_failure.callback(connection.close)
                 if connection.sock is None:
                     connection.sock = open_socket(connection.host, connection.port, TIMEOUT_SECONDS)
+                self._socket = connection.sock
                 t.cast(DeadlineSocket, connection.sock).deadline = deadline
                 connection.request("GET" if body is None else "POST", path, body, headers)
                 with connection.getresponse() as response:

@@ -11,8 +11,6 @@ import typing as t
 
 from .grpc import CallFailed, Endpoint
 
-METADATA, DATA, OFFSET = "metadata_0", "data_0", "offset_0"
-
 
 def read_config(config_file: str) -> dict[str, t.Any]:
     """Return the tables of a server's configuration file."""

@@ -12,7 +12,7 @@ from .broker_records import decode_readable
 from .broker_topics import Names
 from .duty import Duty
 from .grpc import TIMEOUT_SECONDS, Endpoint, NoAnswer
-from .leaders import METADATA
+from .rules.raft_status import METADATA
 from .volume.own_shards import read_offsets
 
 # The nodes that race to create a topic are done within this time, and their clocks differ by less. An older

@@ -15,8 +15,8 @@ from ..server.mqtt_records import build_request, decode_session_connection
 from .broker_records import decode_readable, find_leader
 from .duty import Duty
 from .grpc import CallFailed, Endpoint
-from .leaders import DATA
 from .rules.crashed_sessions import compute_key
+from .rules.raft_status import DATA
 
 POLL_SECONDS = 2.0
 SETTLE_SECONDS = 0.5  # the broker accepts a connection after it has stored the session

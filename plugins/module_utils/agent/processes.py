@@ -6,11 +6,15 @@ from __future__ import annotations
 
 import os
 import signal
+import typing as t
 
 
-def start_process(command: list[str], overrides: dict[str, str] | None = None) -> int:
+def start_process(
+    command: list[str], overrides: dict[str, str] | None = None, files: t.Iterable[int] = ()
+) -> int:
     """Start a program with the container's variables and these overrides, and return its process ID.
 
+    :param files: the file descriptors that the program inherits.
     :raises OSError: the program cannot be executed.
     """
     environment = _read_original_environment() | (overrides or {})
@@ -20,6 +24,8 @@ def start_process(command: list[str], overrides: dict[str, str] | None = None) -
             for number in signal.valid_signals():  # an exec keeps those that Python or its parent ignores
                 if signal.getsignal(number) is signal.SIG_IGN:
                     signal.signal(number, signal.SIG_DFL)
+            for file in files:
+                os.set_inheritable(file, True)
             os.execvpe(command[0], command, environment)
         except OSError as error:
             os.write(writer, str(error.errno).encode())

@@ -7,7 +7,7 @@ from __future__ import annotations
 VOLUME_GUARD = "volume-guard"
 LOG_HOLD, ENGINE_ROLE, MEMBER_PROBES = "log-hold", "engine-role", "member-probes"
 RECORD_GUARD, MEMBER_SYNC = "record-guard", "member-sync"
-FULL_VOLUME, LOST_WRITES = "full-volume", "lost-writes"
+FULL_VOLUME, LOST_WRITES, CALL_RELAY = "full-volume", "lost-writes", "call-relay"
 INTERNAL_TOPICS, SUBSCRIPTIONS, CRASHED_SESSIONS = "internal-topics", "subscriptions", "crashed-sessions"
 MESSAGE_RETENTION, TOPIC_REPAIR, BROKER_PROBE = "message-retention", "topic-repair", "broker-probe"
 CERTIFICATE_RENEWAL, SHARED_GROUPS, FAILED_TOPICS = "certificate-renewal", "shared-groups", "failed-topics"
@@ -19,6 +19,7 @@ BROKER_DUTIES = (
     VOLUME_GUARD,
     FULL_VOLUME,
     LOST_WRITES,
+    CALL_RELAY,
     INTERNAL_TOPICS,
     SUBSCRIPTIONS,
     CRASHED_SESSIONS,

@@ -39,6 +39,7 @@ class Registration(t.NamedTuple):
     roles: tuple[str, ...]
     other_fields: bytes
     engine_address: str
+    registered_at: int = 0  # Unix seconds, by the node's clock
 
     def build_request(self, is_engine: bool) -> GrpcCall:
         """Return the request that registers this node again, with or without the role."""
@@ -65,13 +66,14 @@ def decode_registration(record: bytes) -> Registration:
     read_strings(11)  # the listeners' addresses
     node_id = reader.read_integer(8)
     engine_address = read_strings(4)[-1]  # it follows the host, and the gRPC and HTTP addresses
-    reader.read_bytes(8 + 8)  # the times of the start and of the registration
+    reader.read_bytes(8)  # the time of the start
+    registered_at = reader.read_integer(8)
     read_strings(reader.read_integer(8))  # the data folders
     if not reader.is_at_end():
         raise MalformedReply(
             "The member returned a node's registration in a format that this collection cannot read."
         )
-    return Registration(node_id, roles, other_fields, engine_address)
+    return Registration(node_id, roles, other_fields, engine_address, registered_at)
 
 
 def build_key_request(profile: Profile, is_on_broker: bool) -> GrpcCall:

@@ -66,15 +66,29 @@ def encode_packed_uints_field(field: int, values: t.Iterable[int]) -> bytes:
     return encode_message_field(field, b"".join(map(_encode_varint, values)))
 
 
-def parse_grpc_status(headers: t.Mapping[str, str], body: bytes) -> GrpcStatus:
-    """Return the gRPC status from the trailers, or from the headers if the reply has no message."""
+def skip_messages(body: bytes | bytearray, offset: int) -> int:
+    """Return where the complete data frames end that follow this offset."""
+    while offset + 5 <= len(body) and not body[offset] & TRAILER_FRAME_FLAG:
+        if (end := offset + 5 + int.from_bytes(body[offset + 1 : offset + 5], "big")) > len(body):
+            break
+        offset = end
+    return offset
+
+
+def parse_metadata(headers: t.Mapping[str, str], body: bytes) -> dict[str, str]:
+    """Return a reply's headers and trailers, by their names in lower case."""
     metadata = {name.lower(): value for name, value in headers.items()}
     for flag, frame in _split_frames(body):
         if flag & TRAILER_FRAME_FLAG:
             for line in frame.decode("utf-8", "replace").splitlines():
                 name, _colon, value = line.partition(":")
                 metadata[name.strip().lower()] = value.strip()
+    return metadata
 
+
+def parse_grpc_status(headers: t.Mapping[str, str], body: bytes) -> GrpcStatus:
+    """Return the gRPC status from the trailers, or from the headers if the reply has no message."""
+    metadata = parse_metadata(headers, body)
     message = format_safe_excerpt(unquote(metadata.get("grpc-message", "")))
     return GrpcStatus(parse_non_negative_int(metadata.get("grpc-status", "")), message)
 

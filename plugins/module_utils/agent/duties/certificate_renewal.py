@@ -17,8 +17,9 @@ import time
 from ...server import duties
 from ..broker_records import find_leader
 from ..duty import Duty, Pod
-from ..leaders import DATA, METADATA, OFFSET, read_config
+from ..leaders import read_config
 from ..rules.certificate_renewal import KeyPair, choose_pair, explain_rejection, is_restart_due
+from ..rules.raft_status import DATA, METADATA, OFFSET
 from ..settings import LAST_WORKING_DIR, PROFILE
 
 FILE_BY_SETTING = {"tls_cert": "tls.crt", "tls_key": "tls.key"}  # of the table ``broker_network``

@@ -26,10 +26,10 @@ from ..broker_records import decode_readable, find_leader
 from ..client_events import EventReader
 from ..duty import Duty, Pod
 from ..grpc import TIMEOUT_SECONDS, CallFailed
-from ..leaders import DATA
 from ..new_connections import NewConnections
 from ..redelivery import Redelivery
 from ..rules import crashed_sessions as rules
+from ..rules.raft_status import DATA
 from ..tcp_peers import Peers, encode_peer
 
 EVENTS_SECONDS, IDLE_SECONDS = 0.5, 0.9  # an endpoint keeps its connection for a second

@@ -20,9 +20,9 @@ from ...server.shards import LIST_NODES
 from ..broker_cache import update_cache
 from ..duty import Duty
 from ..grpc import TIMEOUT_SECONDS, CallFailed, Endpoint
-from ..leaders import METADATA, Leaders
+from ..leaders import Leaders
 from ..rules.engine_role import has_broker_with_engine, has_role
-from ..rules.raft_status import get_own_id
+from ..rules.raft_status import METADATA, get_own_id
 
 IDLE_SECONDS, RETRY_SECONDS = 60.0, 2.0
 START_SECONDS = 60.0  # for this long, a starting member is checked many times a second

@@ -7,7 +7,8 @@ from __future__ import annotations
 from ...server.broker_volume import VOLUME_DELETED
 from ...server.duties import LOST_WRITES
 from ..duty import Pod
-from ..leaders import METADATA, Leaders
+from ..leaders import Leaders
+from ..rules.raft_status import METADATA
 from ..volume.offset_check import move_offsets
 from ..volume.shard_check import ShardCheck
 from ..volume.start_token import StartToken

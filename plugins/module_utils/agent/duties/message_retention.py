@@ -19,7 +19,7 @@ from ..broker_cache import update_cache
 from ..broker_records import decode_readable, find_leader
 from ..duty import Duty, Pod
 from ..grpc import Endpoint
-from ..leaders import METADATA
+from ..rules.raft_status import METADATA
 
 CHECK_SECONDS, LIST_SECONDS = 60.0, 300.0
 # The members' own update for a new shard can arrive after the first round. More rounds would risk returning a

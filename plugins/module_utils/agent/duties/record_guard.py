@@ -19,12 +19,12 @@ from ...server.duties import RECORD_GUARD
 from ...server.missing_records import format_problem
 from ..duty import Duty, Pod
 from ..grpc import CallFailed, Endpoint
-from ..leaders import METADATA, Leaders
+from ..leaders import Leaders
 from ..peers import read_peers, read_status
 from ..record_marks import RecordMarks
 from ..rules import record_guard as rules
 from ..rules.member_probes import explain_lag, find_targets
-from ..rules.raft_status import Status, get_applied, get_log_ends, get_own_id, list_peers
+from ..rules.raft_status import METADATA, Status, get_applied, get_log_ends, get_own_id, list_peers
 from ..stopped_member import StoppedMember
 from ..volume.folder_watch import watch_folder
 

@@ -16,8 +16,8 @@ from ..broker_records import decode_readable, find_leader, read_broker_id
 from ..broker_topics import count_rows
 from ..duty import Duty, Pod
 from ..grpc import CallFailed, Endpoint, NoAnswer
-from ..leaders import DATA
 from ..rules.backoff import Backoff
+from ..rules.raft_status import DATA
 
 T = t.TypeVar("T")
 

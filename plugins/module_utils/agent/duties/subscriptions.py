@@ -25,7 +25,7 @@ from ..broker_records import decode_readable, find_leader, read_broker_id
 from ..client_events import EventReader
 from ..duty import Duty, Pod
 from ..grpc import LIST_TIMEOUT_SECONDS, CallFailed, Endpoint
-from ..leaders import DATA, METADATA
+from ..rules.raft_status import DATA, METADATA
 from ..rules.subscriptions import (
     MAX_RECORD_BYTES,
     LateChanges,

@@ -25,9 +25,9 @@ from ..broker_records import decode_readable, find_leader, get_leaders
 from ..broker_topics import Names, compute_key, count_topics, read_shard_names
 from ..duty import Duty, Pod
 from ..grpc import CallFailed, Endpoint, NoAnswer
-from ..leaders import DATA, METADATA
 from ..losers_shards import LosersShards
 from ..peers import read_status
+from ..rules.raft_status import DATA, METADATA
 from ..rules.topic_repair import ShardNames, Waits, is_read_in_order, list_shards_to_read
 from ..volume.own_shards import read_offsets
 

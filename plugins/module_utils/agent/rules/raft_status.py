@@ -8,6 +8,7 @@ import typing as t
 
 from ...server.metrics import RaftGroupView
 
+METADATA, DATA, OFFSET = "metadata_0", "data_0", "offset_0"
 Status: t.TypeAlias = t.Mapping[str, RaftGroupView]  # by raft group; empty if the member has not answered
 
 

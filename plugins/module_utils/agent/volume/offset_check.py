@@ -17,8 +17,9 @@ from ...server.protocol import MalformedReply
 from ...server.shards import ByteReader, decode_protobuf_fields
 from ..duty import Duty
 from ..grpc import LIST_TIMEOUT_SECONDS, CallFailed, Endpoint
-from ..leaders import METADATA, OFFSET, Leaders
+from ..leaders import Leaders
 from ..rules.offset_queries import OffsetQuery, list_queries
+from ..rules.raft_status import METADATA, OFFSET
 from .shard_check import ShardEnds
 
 

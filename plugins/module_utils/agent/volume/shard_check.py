@@ -19,7 +19,8 @@ from ...server.cache_updates import CacheUpdate, Resource
 from ..broker_cache import update_cache
 from ..duty import Duty
 from ..grpc import CallFailed
-from ..leaders import METADATA, Leaders
+from ..leaders import Leaders
+from ..rules.raft_status import METADATA
 from . import own_shards
 from .private_server import run_with_private_server
 from .shard_ledger import Digests, ShardLedger, compute_digest

@@ -50,6 +50,7 @@ PROTECTIONS = {
     duties.CERTIFICATE_RENEWAL: Protection(
         "the loading of renewed certificates", "certificate_outdated", ALLOW_UNKNOWN
     ),
+    duties.CALL_RELAY: Protection("the wait for a restarting leader", "messages_at_risk", ALLOW_UNKNOWN),
     duties.SHARED_GROUPS: Protection("the repair of shared groups", "share_groups_at_risk", ALLOW_UNKNOWN),
     duties.FAILED_TOPICS: Protection("the count of failed topics", "messages_at_risk", ALLOW_UNKNOWN),
     duties.MESSAGE_RETENTION: Protection(

@@ -22,7 +22,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.gr
     Endpoint,
     NoAnswer,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.leaders import METADATA, Leaders
+from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.leaders import Leaders
+from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.rules.raft_status import (
+    METADATA,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.protocol import (
     GrpcCall,
     encode_frame,
