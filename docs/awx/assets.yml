@@ -197,8 +197,8 @@ shared:  # YAML anchors for the rest of the file; the client ignores this key
     - &in_place
       <<: *flag
       variable: pc_in_place
-      question_name: Resize pods without a restart (pc_in_place)
-      question_description: Applies if only CPU and memory change. The default is true.
+      question_name: Keep the pods where possible (pc_in_place)
+      question_description: Applies if only the image changes, or only CPU and memory. The default is true.
     - &bring_image
       <<: *flag
       variable: pc_bring_image

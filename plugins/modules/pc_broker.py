@@ -100,6 +100,11 @@ options:
     description: Seconds to wait for the broker's pod.
     type: int
     default: 900
+  in_place:
+    description: Whether to keep the broker's pod if only its image changes, or only its CPU and memory.
+    type: bool
+    default: true
+    version_added: 0.8.0
   adopt:
     description: >-
       Take over an existing broker that has the same object names. This restarts it.
@@ -204,6 +209,7 @@ SPEC: dict[str, t.Any] = {
     "agent_image": {"type": "str"},
     "message_retention": {"type": "str"},
     "config": {"type": "dict", "default": {}},
+    "in_place": {"type": "bool", "default": True},
     "adopt": {"type": "bool", "default": False},
     "allow_unknown_version": {"type": "bool", "default": False},
     "signing_key_file": {"type": "path"},

@@ -38,10 +38,10 @@ extends_documentation_fragment:
 options:
   in_place:
     description:
-      - Whether to resize pods without a restart. This applies only with O(to=all), and only if the update
-        changes nothing but CPU and memory.
-      - Kubernetes must support in-place resizing.
-      - Lowering a memory limit always restarts the pods.
+      - Whether to keep the members' pods where the change allows it.
+      - If only the image changes, each server restarts inside its pod.
+      - If only CPU and memory change, the pods are resized without a restart. That needs O(to=all), and a
+        Kubernetes that supports it. Lowering a memory limit always replaces the pods.
     type: bool
     default: true
   lease_holder:

@@ -32,6 +32,11 @@ extends_documentation_fragment:
   - robustmq.placement_center.receipt
   - robustmq.placement_center.progress
 options:
+  in_place:
+    description: Whether to restart each server inside its pod if only the image changes. Otherwise the pods are replaced.
+    type: bool
+    default: true
+    version_added: 0.8.0
   revision:
     description: Name of the revision to return to, as listed by M(robustmq.placement_center.pc_history). If
       unset, the module uses the revision from which the last update started.
@@ -130,6 +135,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 SPEC: dict[str, t.Any] = {
     "revision": {"type": "str"},
     "unfinished_only": {"type": "bool", "default": False},
+    "in_place": {"type": "bool", "default": True},
     **ROLLOUT_SPEC,
     **LABELS_SPEC,
 }

@@ -683,10 +683,15 @@ variables:
         The order of the restarts. One of C(ordinal), C(leader_last) or C(auto), which selects the order with the shorter expected
         write delay.
     pc_in_place:
-      roles: [upgrade]
+      roles: [broker, rollback, upgrade]
       type: bool
       default: true
-      description: If only CPU and memory change and Kubernetes supports it, resize the pods without restarting them.
+      description: >-
+        Keep the pods where the change allows it. If only the image changes, the server restarts inside its pod. If only CPU and
+        memory change and Kubernetes supports it, the pod is resized without a restart.
+      differences:
+        - roles: [rollback]
+          description: If only the image changes, restart each server inside its pod.
     pc_bring_image:
       roles: [upgrade]
       type: bool

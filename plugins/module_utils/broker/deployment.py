@@ -35,7 +35,7 @@ from .messages import shared_subscriptions
 from .messages.placement import plan_placement
 from .messages.retention import plan_retention
 from .operation import BrokerOperation
-from .runtime import last_working, lifecycle, resize
+from .runtime import in_place, last_working, lifecycle
 from .runtime.image_change import approve_image, list_broker_protections
 from .runtime.pod import build_template, require_broker
 from .runtime.precautions import Precautions, plan_precautions
@@ -73,7 +73,7 @@ class Deployment(BrokerOperation):
         self.overrides: Options = overrides or {}
         self.adopts, self.size = False, ""
         self._is_restore = is_restore
-        self._may_resize = True  # new resources may be applied to the running pod
+        self._may_resize = ctx.params.get("in_place", True)  # new resources may be applied to the running pod
 
     def list_steps(self) -> list[str]:
         """Plan the broker's objects, login, volume and pod."""
@@ -126,8 +126,9 @@ class Deployment(BrokerOperation):
             or self._retention.needs_duty
             or last_working.needs_certificate(ctx, current, find_tls_secret(ctx, desired, self._changes))
         )
-        self._pod = resize.plan_pod(ctx, current, desired, self._may_resize and not must_restart)
+        self._pod = in_place.plan_pod(ctx, current, desired, self._may_resize and not must_restart)
         self._needs_start = must_restart or self._pod.needs_start
+        self._may_switch = ctx.params.get("in_place", False) and not must_restart
         if self._needs_start:
             raise_if_terminating(ctx, self.settings.name)
         self._precautions = (
@@ -179,7 +180,7 @@ class Deployment(BrokerOperation):
     def carry_out(self) -> None:
         """Write the objects, and start the broker if that is needed."""
         ctx, members, current, desired = self.ctx, self.members, self._current, self._desired
-        if current and self._pod.is_in_place and not resize.resize_pod(ctx, current, desired):
+        if current and self._pod.is_in_place and not in_place.resize_pod(ctx, current, desired):
             self._may_resize = False
             self.plan_again_and_carry_out()
             return
@@ -205,18 +206,32 @@ class Deployment(BrokerOperation):
     def _write_and_start(self, prepared: lifecycle.PreparedStart) -> None:
         ctx, members = self.ctx, self.members
         self._growth.grow_before_start(ctx)
-        _keep_stopped(self._changes[-1], self._volume)
+        running = self._find_switchable_broker(prepared)
+        self._changes[-1].desired["metadata"]["annotations"][broker_names.RESTART_ANNOTATION] = ""
         with lifecycle.scale_up_on_error(ctx, members, prepared):
-            apply_changes(ctx.kube, self._differing, force=True)
+            if running:
+                in_place.write_objects_keeping_pod(ctx, running, self._changes)
+            else:
+                _keep_stopped(self._changes[-1], self._volume)
+                apply_changes(ctx.kube, self._differing, force=True)
             self._address.carry_out(ctx)
             self._volume.carry_out(ctx)
             _set_login(ctx, members, self._login)
-        lifecycle.start(ctx, members, prepared)
+        lifecycle.start(ctx, members, prepared, is_in_place=bool(running))
+
+    def _find_switchable_broker(self, prepared: lifecycle.PreparedStart) -> Broker | None:
+        """Return the broker if it only needs a new image. The image's trial has chosen the duties by now."""
+        ctx, template = self.ctx, self._desired.template
+        if not (self._may_switch and self._current) or prepared.rewinds or self._current.needs_offset_check:
+            return None
+        broker = Broker(self._current.statefulset, require_broker(ctx, prepared.name).pod)
+        is_complete = build_template(ctx, self.members, self._desired) == template
+        return broker if is_complete and in_place.can_switch_image(ctx, broker, template) else None
 
     def _write_without_start(self) -> None:
         ctx, name = self.ctx, self.settings.name
         if self._current and self._pod.is_in_place:
-            resize.write_objects(ctx, self._current, self._changes)
+            in_place.write_objects(ctx, self._current, self._changes)
         else:
             apply_changes(ctx.kube, self._differing, force=True)
         self._address.carry_out(ctx)
@@ -343,11 +358,9 @@ def _get_config(changes: list[ObjectChange]) -> str:
 def _keep_stopped(change: ObjectChange, volume: VolumePlan) -> None:
     """Change the StatefulSet to be written, so that only ``lifecycle.start`` creates its pod."""
     change.desired["spec"]["replicas"] = 0
-    annotations = change.desired["metadata"]["annotations"]
-    annotations[broker_names.RESTART_ANNOTATION] = ""
     is_unchecked = change.current is None or Broker(change.current, None).needs_offset_check
     if is_unchecked and not volume.is_empty:
-        annotations[broker_names.OFFSETS_ANNOTATION] = ""
+        change.desired["metadata"]["annotations"][broker_names.OFFSETS_ANNOTATION] = ""
 
 
 def _describe_pod_change(current: Broker, needs_start: bool) -> list[str]:

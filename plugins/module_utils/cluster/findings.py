@@ -169,7 +169,7 @@ OUT_OF_MEMORY_HINT = (
 
 
 def _warn_about_recent_restart(member: Member, now: float) -> t.Iterator[Reason]:
-    if member.pod is None or not member.pod.restart_count:
+    if member.pod is None or not member.pod.crash_count:
         return
 
     started_at = parse_timestamp(member.pod.started_at)

@@ -34,7 +34,7 @@ def is_between_crashes(member: Member, now: float) -> bool:
     Kubernetes does not report CrashLoopBackOff for a few seconds after each start.
     """
     pod = member.pod
-    if pod is None or pod.restart_count < 2:
+    if pod is None or pod.crash_count < 2:
         return False
     started_at = parse_timestamp(pod.started_at)
     return not pod.container_running if started_at is None else now - started_at < CRASH_LOOP_RUN_SECONDS

@@ -28,7 +28,7 @@ class Pod:
     uid: str
     phase: str
     ready: bool
-    terminating: bool
+    terminating: bool  # the pod is being deleted, or its server is about to restart with a new image
     restart_count: int
     image: str
     revision: str
@@ -50,6 +50,17 @@ class Pod:
     has_volume_guard: bool = False
     has_record_guard: bool = False
     may_start_empty: bool = False  # the pod has the guard's permit
+    planned_restart_count: int = 0  # ``restart_count`` just after the image last changed in this pod
+
+    @property
+    def is_being_deleted(self) -> bool:
+        """Whether the pod is terminating, and not only its server."""
+        return self.terminating and self.restart_count >= self.planned_restart_count
+
+    @property
+    def crash_count(self) -> int:
+        """How often the server has restarted with its current image."""
+        return max(0, self.restart_count - self.planned_restart_count)
 
     @property
     def is_terminating_or_ended(self) -> bool:
@@ -190,6 +201,7 @@ class StatefulSetView:
     service_name: str = ""  # the headless Service that gives the members their DNS names
     restart_pod_uids: frozenset[str] = frozenset()  # pods to recreate although their template is unchanged
     has_log_hold: bool = False  # in the pod template
+    updated_replicas: int = 0  # how many pods the controller has seen with the update revision
 
     @property
     def is_paused(self) -> bool:

@@ -264,7 +264,7 @@ def _build_pod_result(pod: Pod | None, observation: Observation) -> dict[str, t.
         "revision": pod.revision,
         "node": pod.node,
         "node_ready": node.ready if node else None,
-        "restarts": pod.restart_count,
+        "restarts": pod.crash_count,
         "last_exit": pod.last_exit,
         "uid": pod.uid,
     }

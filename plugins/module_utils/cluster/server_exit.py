@@ -10,6 +10,7 @@ from ..base.aliases import Object
 from ..base.redact import format_safe_excerpt, sanitize_line
 from ..k8s.objects import get_container_status
 from ..k8s.pod_diagnosis import OOM_KILLED, START_FAILURE_REASONS
+from . import planned_restart
 from .broker_names import CONTAINER
 
 # The kubelet then copies the end of the log into the pod's status, so no right to read logs is needed.
@@ -22,7 +23,7 @@ _ERROR_LINE = re.compile(r"(?:\bERROR\b|^Error:)(.+)", re.MULTILINE)
 
 def explain_exit(pod: Object, container: str = CONTAINER) -> str:
     """Return a clause that quotes the server's last error; empty if the server has never exited."""
-    status = get_container_status(pod, container)
+    status = planned_restart.read(pod).hide_exit(get_container_status(pod, container))
     ended = status.get("state", {}).get("terminated") or status.get("lastState", {}).get("terminated")
     if not ended:
         return ""

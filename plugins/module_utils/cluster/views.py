@@ -23,7 +23,7 @@ from ..k8s.selectors import matches_selector
 from ..server.command import list_duties
 from ..server.duties import LOG_HOLD, MEMBER_PROBES, RECORD_GUARD
 from ..server.profiles import Profile, find_server_container
-from . import volume_guard
+from . import planned_restart, volume_guard
 from .model import DisruptionBudget, Event, Node, Pod, Pvc, PvcMount, Reason, StatefulSetView, VolumeUsage
 from .names import (
     EVICTIONS_BLOCKED_ANNOTATION,
@@ -124,6 +124,7 @@ def parse_statefulset(statefulset: Object, profile: Profile) -> StatefulSetView:
         partition=spec.get("updateStrategy", {}).get("rollingUpdate", {}).get("partition", 0),
         current_revision=status.get("currentRevision", ""),
         update_revision=status.get("updateRevision", ""),
+        updated_replicas=status.get("updatedReplicas", 0),
         image=server["image"],
         has_log_hold=LOG_HOLD in list_duties(server),
         strategy=spec.get("updateStrategy", {}).get("type", "RollingUpdate"),
@@ -192,7 +193,10 @@ def parse_pod(pod: Object, container_name: str) -> Pod:
     conditions = {condition["type"]: condition for condition in status.get("conditions", [])}
     container = find_server_container(spec, container_name)
     container_status = get_container_status(pod, container["name"])
-    ready = "Ready" in get_true_condition_types(pod)
+    planned = planned_restart.read(pod)
+    is_stopping = planned.is_pending(container, container_status)
+    ready = "Ready" in get_true_condition_types(pod) and not is_stopping
+    container_status = planned.hide_exit(container_status)
     problem_code, message = pod_diagnosis.diagnose_pod(pod, container_status, ready)
     is_guarded = volume_guard.is_guarded(container)
     if is_guarded and not ready and volume_guard.is_blocked(pod, container_status):
@@ -202,8 +206,9 @@ def parse_pod(pod: Object, container_name: str) -> Pod:
         uid=metadata["uid"],
         phase=status.get("phase", "Unknown"),
         ready=ready,
-        terminating="deletionTimestamp" in metadata,
+        terminating="deletionTimestamp" in metadata or is_stopping,
         restart_count=container_status.get("restartCount", 0),
+        planned_restart_count=planned.restart_count,
         image=container["image"],
         revision=metadata.get("labels", {}).get("controller-revision-hash", ""),
         node=spec.get("nodeName", ""),

@@ -26,7 +26,7 @@ def describe_member_state(
     if pod is None:
         return "gone", "pod is deleted and not yet recreated"
     if pod.terminating:
-        return "stopping", "pod is terminating"
+        return "stopping", "pod is terminating" if pod.is_being_deleted else "server is stopping"
     if pod.revision != sts.update_revision and pod.ready:
         return "old", "pod still runs the old revision"
     if pod.problem_code:

@@ -109,8 +109,8 @@ def _diagnose_init_and_sidecar_containers(status: Object, member_status: Object)
     """
     for kind, key in (("init container", "initContainerStatuses"), ("container", "containerStatuses")):
         for container in status.get(key) or []:
-            code, message = _diagnose_container({}, container) if container is not member_status else ("", "")
-            if code:
+            code, message = _diagnose_container({}, container)
+            if code and container["name"] != member_status.get("name"):
                 return code, f"{kind} {container['name']}: {message}"
     return None
 

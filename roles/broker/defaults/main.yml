@@ -7,6 +7,7 @@ broker_name: "{{ pc_name | default('') | robustmq.placement_center.given('placem
 broker_profile: "{{ pc_profile | default('') | robustmq.placement_center.given('auto') }}"
 broker_agent_image: "{{ pc_agent_image | default('') | robustmq.placement_center.given(omit) }}"
 broker_step_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_center.given(omit) }}"
+broker_in_place: "{{ pc_in_place | default('') | robustmq.placement_center.given(true) }}"
 broker_allow_unknown_version: "{{ pc_allow_unknown_version | default('') | robustmq.placement_center.given(false) }}"
 broker_action: "{{ pc_broker_action | default('') | robustmq.placement_center.given('deploy') }}"
 broker_tls_secret: "{{ pc_broker_tls_secret | default('') | robustmq.placement_center.given(omit) }}"

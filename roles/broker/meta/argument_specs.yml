@@ -34,6 +34,12 @@ argument_specs:
       broker_step_timeout:
         description: Seconds to wait for the broker's pod.
         type: raw
+      broker_in_place:
+        description: >-
+          Keep the pods where the change allows it. If only the image changes, the server restarts inside its pod. If only CPU
+          and memory change and Kubernetes supports it, the pod is resized without a restart.
+        type: bool
+        default: true
       broker_allow_unknown_version:
         description: Allow an image without a known version, although it has not passed a trial.
         type: bool

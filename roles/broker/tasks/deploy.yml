@@ -22,6 +22,7 @@
     adopt: "{{ broker_adopt | default(_broker_adopt) }}"
     agent_image: "{{ broker_agent_image | default(omit) }}"
     step_timeout: "{{ broker_step_timeout | default(omit) }}"
+    in_place: "{{ broker_in_place }}"
     allow_unknown_version: "{{ broker_allow_unknown_version }}"
     action: "{{ broker_action }}"
     tls_secret: "{{ broker_tls_secret | default(omit) }}"

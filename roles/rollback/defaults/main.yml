@@ -9,6 +9,7 @@ rollback_stable_seconds: "{{ pc_stable_seconds | default('') | robustmq.placemen
 rollback_step_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_center.given(omit) }}"
 rollback_wait_patience: "{{ pc_wait_patience | default('') | robustmq.placement_center.given(omit) }}"
 rollback_min_free_percent: "{{ pc_min_free_percent | default('') | robustmq.placement_center.given(omit) }}"
+rollback_in_place: "{{ pc_in_place | default('') | robustmq.placement_center.given(true) }}"
 rollback_write_probe: "{{ pc_write_probe | default('') | robustmq.placement_center.given(true) }}"
 rollback_mqtt_secret: "{{ pc_mqtt_secret | default('') | robustmq.placement_center.given(omit) }}"
 rollback_rest_partition: "{{ pc_guard | default('') | robustmq.placement_center.given(false) | ternary(1, 0) }}"

@@ -46,6 +46,10 @@ argument_specs:
       rollback_min_free_percent:
         description: Minimum free space on every volume, in percent. 0 turns the check off and needs no permission to read node statistics.
         type: raw
+      rollback_in_place:
+        description: If only the image changes, restart each server inside its pod.
+        type: bool
+        default: true
       rollback_write_probe:
         description: Send test writes to the leader and MQTT test messages through a broker, and check that both arrive.
         type: bool

@@ -19,6 +19,7 @@
         wait_patience: "{{ rollback_wait_patience | default(omit) }}"
         max_lag: "{{ rollback_max_lag | default(_rollback_max_lag) }}"
         min_free_percent: "{{ rollback_min_free_percent | default(omit) }}"
+        in_place: "{{ rollback_in_place }}"
         write_probe: "{{ rollback_write_probe }}"
         mqtt_secret: "{{ rollback_mqtt_secret | default(omit) }}"
         rest_partition: "{{ rollback_rest_partition }}"

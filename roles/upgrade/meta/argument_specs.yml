@@ -98,7 +98,9 @@ argument_specs:
         type: str
         default: auto
       upgrade_in_place:
-        description: If only CPU and memory change and Kubernetes supports it, resize the pods without restarting them.
+        description: >-
+          Keep the pods where the change allows it. If only the image changes, the server restarts inside its pod. If only CPU
+          and memory change and Kubernetes supports it, the pod is resized without a restart.
         type: bool
         default: true
       upgrade_bring_image:

@@ -54,6 +54,7 @@
             wait_patience: "{{ upgrade_wait_patience | default(omit) }}"
             max_lag: "{{ upgrade_max_lag | default(_upgrade_max_lag) }}"
             min_free_percent: "{{ upgrade_min_free_percent }}"
+            in_place: "{{ upgrade_in_place }}"
             write_probe: "{{ upgrade_write_probe }}"
             mqtt_secret: "{{ upgrade_mqtt_secret | default(omit) }}"
             receipt_dest: "{{ upgrade_receipt_dest | default(omit) }}"

@@ -47,7 +47,7 @@ from ..operation import BrokerOperation
 from ..storage import volume
 from ..storage.growth_rules import build_size_record
 from ..users.user_store import read_user_store
-from . import last_working, pod, resize
+from . import in_place, last_working, pod
 
 
 class PreparedStart(t.NamedTuple):
@@ -127,9 +127,10 @@ def prepare_start(
     )
 
 
-def start(ctx: ModuleContext, members: Members, prepared: PreparedStart) -> None:
+def start(ctx: ModuleContext, members: Members, prepared: PreparedStart, is_in_place: bool = False) -> None:
     """Stop the broker if it runs, correct the consumer offsets, and start the broker.
 
+    :param is_in_place: the running pod only needs the template's image, and no offset needs a correction.
     :raises Refused: the broker does not start. If its settings were new, it has its last working ones again.
     """
     broker, failure = pod.require_broker(ctx, prepared.name), None
@@ -137,16 +138,12 @@ def start(ctx: ModuleContext, members: Members, prepared: PreparedStart) -> None
         saved = ctx.waiter.retry(lambda: last_working.read(ctx, broker))
         files = ctx.waiter.retry(lambda: last_working.read_files(ctx, broker))
         fallback = None if saved == (files, broker.template) and not describe_new_agent(broker) else saved
-        stop(ctx.kube, broker, ctx.waiter)
-        _rewind(ctx, members, prepared.rewinds)
-        prepared.volume_plan.delete_unusable_pvc(ctx)
-        if prepared.volume_plan.deletes_topics:
-            unregister_with_topics(members, {BROKER_ID})
-        if prepared.volume_plan.is_empty:
-            wait_for_deletions(members, ctx.waiter)
-            retention.create_permanent_topics(members)
         try:
-            running = _start_pod(ctx, members, broker, can_undo=bool(fallback))
+            if is_in_place and in_place.switch_image(ctx, broker):
+                running = pod.wait_until_ready(ctx, broker.name, can_undo=bool(fallback))
+            else:
+                _stop_and_correct(ctx, members, broker, prepared)
+                running = _start_pod(ctx, members, broker, can_undo=bool(fallback))
         except pod.StartFailed as error:
             if fallback is None:
                 raise
@@ -166,7 +163,7 @@ def start(ctx: ModuleContext, members: Members, prepared: PreparedStart) -> None
 def finish_start(ctx: ModuleContext, members: Members, name: str) -> None:
     """Wait for a broker that is already starting, and give it the stored subscriptions."""
     broker = pod.wait_until_ready(ctx, name)
-    resize.restore_update_strategy(ctx, broker)
+    in_place.restore_update_strategy(ctx, broker)
     volume.record_use(ctx, name)
     if not broker.has_subscriptions:
         _announce_subscriptions(ctx, members, broker)
@@ -256,6 +253,18 @@ def _report_outage_on_error() -> t.Iterator[None]:
             f"{end_sentence(str(error))} MQTT clients cannot connect until the broker has started.",
         )
         raise
+
+
+def _stop_and_correct(ctx: ModuleContext, members: Members, broker: Broker, prepared: PreparedStart) -> None:
+    """Stop the broker, and make the changes that a running broker would undo."""
+    stop(ctx.kube, broker, ctx.waiter)
+    _rewind(ctx, members, prepared.rewinds)
+    prepared.volume_plan.delete_unusable_pvc(ctx)
+    if prepared.volume_plan.deletes_topics:
+        unregister_with_topics(members, {BROKER_ID})
+    if prepared.volume_plan.is_empty:
+        wait_for_deletions(members, ctx.waiter)
+        retention.create_permanent_topics(members)
 
 
 def _start_pod(

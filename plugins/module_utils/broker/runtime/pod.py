@@ -197,5 +197,5 @@ def _replace_or_explain_pod(kube: Kube, broker: Broker) -> str:
     if pod.phase == "Pending":
         return helper_pods.explain_failure(kube, broker.pod)
     if last_exit := explain_exit(broker.pod):
-        return f"pod_crashing: {last_exit}" if pod.restart_count and not pod.container_running else last_exit
+        return f"pod_crashing: {last_exit}" if pod.crash_count and not pod.container_running else last_exit
     return f"{pod.problem_code}: {pod.message}" if pod.problem_code else "its MQTT port is not open"

@@ -122,7 +122,7 @@ def _build_hint_to_remove_pods(
     )
     voter_ids = {raft_id for group in health.groups for raft_id in group.voters}
     if all(
-        member.id not in voter_ids and (member.pod is None or (member.pod.restart_count and not member.raft))
+        member.id not in voter_ids and (member.pod is None or (member.pod.crash_count and not member.raft))
         for member in added
     ):
         hint += (

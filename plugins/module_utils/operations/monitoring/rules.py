@@ -171,11 +171,16 @@ def _list_member_alerts(target: Target) -> t.Iterator[Alert]:
     )
     # A replaced pod counts from 0 again, so the restarts of its predecessor do not keep the alert firing.
     restarts = target.select_pods("kube_pod_container_status_restarts_total")
+    # A new image restarts the server in its pod, which is no crash.
+    containers = target.select_pods("kube_pod_container_info")
+    images = f"count by (pod, container, image_spec) (count_over_time({containers}[30m]))"
+    new_image = f"count by (pod, container) ({images}) > 1"
+    crashes = f"(increase({restarts}[30m]) and {restarts} > 3) unless on (pod, container) {new_image}"
     yield Alert(
         "MemberRestarting",
         "warning",
         "5m",
-        _unless(f"max by (pod) (increase({restarts}[30m]) and {restarts} > 3) > 3", *planned),
+        _unless(f"max by (pod) ({crashes}) > 3", *planned),
         "pod {{ $labels.pod }} keeps restarting.",
     )
 

@@ -24,6 +24,7 @@ from . import patches
 from .client_gate import ClientGate
 from .decide import (
     Action,
+    LowerPartition,
     RaisePartition,
     ReachedTarget,
     ReplacePod,
@@ -40,13 +41,18 @@ class UpdateExecutor:
     state_annotation: str  # the value of the StatefulSet's state annotation during the update
     restart_annotation: str = ""  # the value of the restarting annotation until a restart is done
 
-    def apply(self, action: ReplacePod | RaisePartition | RestoreStrategy, sts: StatefulSetView) -> None:
+    def confirm_statefulset(self, sts: StatefulSetView) -> None:
+        """Record the update's state before a write to a pod, whose precondition ignores the StatefulSet."""
+        self._patch_statefulset(
+            self._build_state_annotation_patch(sts.resource_version, self.state_annotation)
+        )
+
+    def apply(
+        self, action: ReplacePod | LowerPartition | RaisePartition | RestoreStrategy, sts: StatefulSetView
+    ) -> None:
         """Carry out the action, with the observed resourceVersion as a precondition."""
         if isinstance(action, ReplacePod) and action.uid:
-            # Patch first: the pod's UID precondition would not detect a concurrent change of the StatefulSet.
-            self._patch_statefulset(
-                self._build_state_annotation_patch(sts.resource_version, self.state_annotation)
-            )
+            self.confirm_statefulset(sts)
             name = f"{self.ctx.name}-{action.ordinal}"
             metadata = {"name": name, "namespace": self.ctx.namespace, "uid": action.uid}
             self.ctx.kube.delete({"kind": "Pod", "metadata": metadata})

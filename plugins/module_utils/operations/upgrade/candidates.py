@@ -11,6 +11,8 @@ from ...base.reasons import get_rule
 from ...cluster.members import (
     can_controller_update_member,
     can_update_in_any_order,
+    get_zero_based_ordinal,
+    is_at_or_above_partition,
     is_serving,
     is_up_to_date,
     is_update_revision_current,
@@ -73,6 +75,19 @@ def list_members_controller_may_replace(observation: Observation, sts: StatefulS
     return [member for member in released if member.pod and not member.pod.terminating]
 
 
+def find_partition_after_switch(observation: Observation, sts: StatefulSetView) -> int | None:
+    """Return the partition that includes the members that were updated in place; None if it already does."""
+    outdated = list_outdated_members(observation, sts)
+    switched = [
+        get_zero_based_ordinal(member, sts)
+        for member in observation.members
+        if member.pod and member.pod.planned_restart_count
+        if not is_at_or_above_partition(member.ordinal, sts)
+        if all(member.ordinal > other.ordinal for other in outdated)
+    ]
+    return None if can_update_in_any_order(sts) else min(switched, default=None)
+
+
 def count_ready_time_as_stable(stability: Stability, observation: Observation, health: Health) -> Stability:
     """Return the Stability of a first observation, with each member healthy for as long as its pod is Ready.
 
@@ -125,7 +140,8 @@ def choose_next_member_to_update(
     leader_ids = [group.leader for group in health.groups if leader_last]
 
     def rank_by_creation_time(member: Member) -> tuple[str, int]:
-        created_at = member.pod.created_at if member.pod else ""
+        pod = member.pod
+        created_at = (pod.started_at if pod.planned_restart_count else pod.created_at) if pod else ""
         return created_at, -member.ordinal
 
     def rank_by_groups_led(member: Member) -> tuple[int, int]:

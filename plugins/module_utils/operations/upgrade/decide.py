@@ -2,8 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Chooses the next action of a rolling update from one observation and the options. Pure.
 
-A pod is replaced in one of two ways:
+A member gets the new pod template in one of three ways:
 
+- Changing the image in its pod restarts only the server. The partition follows, so that an evicted pod
+  returns with the same revision.
 - Lowering the partition lets the StatefulSet controller replace the outdated pod with the highest ordinal.
 - Deleting the pod, with its UID as a precondition, covers what the controller does not do by itself: another
   order, the rollback of an unfinished update, and replacing a broken pod (kubernetes#67250).
@@ -53,6 +55,7 @@ class UpgradeOptions(Timing):
     probes_clients: bool = True  # whether the write probe also sends MQTT messages
     probe_raft_group: str = ""  # the raft group that gets the write probe's entries
     dns_cache_seconds: int = 0  # how long a restarted member may stay unreachable at its new address
+    may_switch_images: bool = False  # a new image alone replaces no pod
     keeps_volumes: bool = False  # a helper pod keeps the volume mounted; the downtime relies on that
 
     @property
@@ -83,6 +86,7 @@ class UpgradeState:
     # Why a member's new pod could not start, for the ordinals that ``list_pods_to_check`` returns
     pod_obstacles: t.Mapping[int, Reason] = field(default_factory=dict)
     obstructed_seconds: float = 0.0  # how long there have been such obstacles without interruption
+    switchable_ordinals: frozenset[int] = frozenset()  # members whose pods can take the new image in place
 
 
 @dataclass(frozen=True)
@@ -97,6 +101,21 @@ class ReplacePod:
     reason: str
     uid: str = ""
     needs_anchor: bool = False  # the scheduler could move the member, which is expected to keep its node
+
+
+@dataclass(frozen=True)
+class SwitchImage:
+    """The action that restarts one member's server with the new image, in the pod that it has."""
+
+    ordinal: int
+    reason: str
+
+
+@dataclass(frozen=True)
+class LowerPartition:
+    """The action that lowers the partition to members that are updated already. It restarts no member."""
+
+    partition: int
 
 
 @dataclass(frozen=True)
@@ -139,13 +158,15 @@ class Done:
     """The end of a full update: all members are updated, healthy and stable, and the strategy is restored."""
 
 
-Action: t.TypeAlias = (
-    KeepVolumesMounted | ReplacePod | RaisePartition | RestoreStrategy | Wait | Hold | ReachedTarget | Done
-)
+Restart: t.TypeAlias = ReplacePod | SwitchImage
+Write: t.TypeAlias = KeepVolumesMounted | Restart | LowerPartition | RaisePartition | RestoreStrategy
+Action: t.TypeAlias = Write | Wait | Hold | ReachedTarget | Done
 # The values of ``next_action`` in a module's result. They are public, so they do not follow the class names.
 NEXT_ACTION_NAMES: t.Mapping[type, str] = {
     KeepVolumesMounted: "move",
     ReplacePod: "move",
+    SwitchImage: "move",
+    LowerPartition: "move",
     RaisePartition: "park",
     RestoreStrategy: "rest",
     Wait: "wait",
@@ -162,7 +183,7 @@ def decide_next_upgrade_action(state: UpgradeState, options: UpgradeOptions) -> 
     partition is always allowed, because it restarts no member.
     """
     action = _choose_action_ignoring_stall(state, options)
-    if isinstance(action, (KeepVolumesMounted, ReplacePod, RestoreStrategy)):
+    if isinstance(action, Write) and not isinstance(action, RaisePartition):
         return (
             model.check_for_stall(state.stability.stall, options.step_timeout + options.stable_seconds)
             or action
@@ -219,11 +240,26 @@ def _choose_action_ignoring_stall(state: UpgradeState, options: UpgradeOptions) 
             " out. Another user or tool changed it."
         )
         return Hold.from_reasons(Reason("foreign_change", message))
+    if (partition := candidates.find_partition_after_switch(state.observation, sts)) is not None:
+        return _lower_partition_if_safe(state, options, sts, partition)
     return (
         _choose_action_during_restart(state, options, sts, restarting)
         if restarting
         else _choose_action_between_restarts(state, options, sts)
     )
+
+
+def _lower_partition_if_safe(
+    state: UpgradeState, options: UpgradeOptions, sts: StatefulSetView, partition: int
+) -> Action:
+    """Wait until the controller has seen the pods' new labels. It would otherwise delete those pods."""
+    pods = [member.pod for member in state.observation.members if member.pod]
+    # The controller does not count a pod that is being deleted.
+    labelled = [pod for pod in pods if pod.revision == sts.update_revision and not pod.is_being_deleted]
+    if sts.updated_replicas >= len(labelled):
+        return LowerPartition(partition)
+    message = f"The controller of StatefulSet {sts.name} has not yet observed the updated pod."
+    return _wait_or_time_out(state, options, Reason("set_not_observed", message))
 
 
 def _has_unexpected_pod_template(sts: StatefulSetView, options: UpgradeOptions) -> bool:
@@ -460,19 +496,19 @@ def _replace_pod_if_safe(
         )
         message = f"Cannot restart member {member.ordinal}: {end_sentence(obstacle)}"
         return _wait_or_time_out(state, options, Reason("would_break_quorum", message, member.ordinal))
-    return _wait_for_new_pod(state, options, member.ordinal) or _replace_pod_if_write_rate_allows(
+    return _wait_for_new_pod(state, options, member.ordinal) or _restart_if_write_rate_allows(
         state, options, sts, member, is_alone
     )
 
 
-def _replace_pod_if_write_rate_allows(
+def _restart_if_write_rate_allows(
     state: UpgradeState, options: UpgradeOptions, sts: StatefulSetView, member: Member, is_alone: bool
 ) -> Action:
     partition = members.get_zero_based_ordinal(member, sts)
     explanation = (
         "the only member restarts, so the cluster is down" if is_alone else "all safety checks passed"
     )
-    needs_anchor = False
+    needs_anchor, is_in_place = False, member.ordinal in state.switchable_ordinals
     if options.max_downtime_seconds and members.is_serving(member) and not is_alone:
         verdict = check_write_rate_allows_restarts(
             state, options, _list_pending_members(state, options, sts, member)
@@ -484,11 +520,13 @@ def _replace_pod_if_write_rate_allows(
             return verdict
         # A helper pod that keeps the volume mounted also anchors the member.
         will_move = options.node_changes.will_move(member.ordinal, state.observation)
-        if not will_move and member.ordinal not in state.mounted_ordinals:
+        if not (will_move or is_in_place or member.ordinal in state.mounted_ordinals):
             if options.keeps_volumes:
                 return KeepVolumesMounted(frozenset({member.ordinal}))
             needs_anchor = member.ordinal in options.node_changes.movable_ordinals
 
+    if is_in_place:
+        return SwitchImage(member.ordinal, f"{explanation}; the server restarts in its pod")
     if not members.can_update_in_any_order(sts) and not members.is_at_or_above_partition(member.ordinal, sts):
         return ReplacePod(member.ordinal, partition, explanation, needs_anchor=needs_anchor)
 

@@ -25,7 +25,7 @@ from ...engine.receipt import (
     collect_raft_group_statuses,
 )
 from ...server.versions import parse_image_tag
-from .decide import Action, Done, ReachedTarget, ReplacePod, RestoreStrategy
+from .decide import Action, Done, ReachedTarget, Restart, RestoreStrategy
 
 
 @dataclass(frozen=True)
@@ -55,7 +55,7 @@ def build_progress_lines(
 
     lines: list[str] = []
     for member in observation.members:
-        if isinstance(action, ReplacePod) and action.ordinal == member.ordinal:
+        if isinstance(action, Restart) and action.ordinal == member.ordinal:
             phase = "goes"
             detail = action.reason
         else:
@@ -98,7 +98,7 @@ def update_member_restart_records(
     if steps:
         steps = (*steps[:-1], _record_restart_milestones(steps[-1], observation, health, stability, action))
 
-    if not isinstance(action, ReplacePod):
+    if not isinstance(action, Restart):
         return steps
     if steps and steps[-1].ordinal == action.ordinal and "stable" not in steps[-1].phase_reached_at:
         return steps  # the same member is restarted again within its step
@@ -169,7 +169,7 @@ def _record_restart_milestones(
     if "joined" in step.phase_reached_at and member.ordinal not in stability.lagging_ordinals:
         step = step.record_phase_reached("caught_up", observation.timestamp)
 
-    starts_next_member = isinstance(action, ReplacePod) and action.ordinal != step.ordinal
+    starts_next_member = isinstance(action, Restart) and action.ordinal != step.ordinal
     if starts_next_member or isinstance(action, (Done, ReachedTarget, RestoreStrategy)):
         step = step.record_phase_reached("stable", observation.timestamp)
     return replace(step, after=_capture_member_state(member, observation, health))

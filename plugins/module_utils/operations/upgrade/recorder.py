@@ -19,7 +19,7 @@ from ...engine.restart_costs import read_restart_costs
 from ...engine.volumes.pvc_writes import write_data_annotations
 from ...engine.write_probe import INTERVAL_SECONDS, WriteProbe
 from .client_gate import ClientGate
-from .decide import Action, ReplacePod, UpgradeOptions, UpgradeState
+from .decide import Action, Restart, UpgradeOptions, UpgradeState
 from .forecast import estimate_remaining_restart_disruption
 from .progress import update_member_restart_records
 
@@ -75,7 +75,7 @@ class UpgradeRecorder:
 
     def on_iteration(self, state: UpgradeState, action: Action) -> None:
         """Add the latest observation and the chosen action to the receipt (operation record)."""
-        if isinstance(action, ReplacePod):
+        if isinstance(action, Restart):
             self._record_client_figures()
             self._record_member_restart(state, action)
 
@@ -96,7 +96,7 @@ class UpgradeRecorder:
             last_step = replace(steps[-1], publish_gap_ms=gap_ms, delivery_delay_ms=delay_ms)
             self._receipt = replace(self._receipt, steps=(*steps[:-1], last_step))
 
-    def _record_member_restart(self, state: UpgradeState, action: ReplacePod) -> None:
+    def _record_member_restart(self, state: UpgradeState, action: Restart) -> None:
         """Emit a Kubernetes Event for a member's restart, and start measuring how long it blocks writes."""
         steps = self._receipt.steps
         if not steps:
@@ -163,7 +163,7 @@ class UpgradeRecorder:
                 self._warnings.append(concern)
 
     def _record_forecast_and_start_test_writes(
-        self, observation: Observation, health: Health, action: ReplacePod
+        self, observation: Observation, health: Health, action: Restart
     ) -> None:
         ctx = self._ctx
         options = self._options

@@ -45,8 +45,8 @@ def has_crashed(member: Member) -> bool:
     if pod is None or pod.terminating or pod.ready or member.raft:
         return False
     if pod.container_running:  # between two crashes
-        return pod.restart_count > 1 and member.raft_error.reason == "port_closed"
-    return bool(pod.problem_code or pod.restart_count)
+        return pod.crash_count > 1 and member.raft_error.reason == "port_closed"
+    return bool(pod.problem_code or pod.crash_count)
 
 
 def list_repairable_members(observation: Observation, health: Health) -> list[Member]:

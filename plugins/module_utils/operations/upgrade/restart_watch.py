@@ -63,6 +63,8 @@ class RestartWatch:
         observation = iteration.state.observation
         if observation.sts is None or not isinstance(iteration.action, Wait):
             return None
+        if candidates.find_partition_after_switch(observation, observation.sts) is not None:
+            return None  # that write must not wait for the restart
 
         restarting = candidates.list_restarting_members(
             observation, observation.sts, iteration.state.stability

@@ -38,15 +38,18 @@ from .decide import (
     RaisePartition,
     ReachedTarget,
     ReplacePod,
-    RestoreStrategy,
+    Restart,
+    SwitchImage,
     UpgradeOptions,
     UpgradeState,
+    Write,
     decide_action_once_stable,
     decide_next_upgrade_action,
     list_pods_to_check,
     raise_rest_partition,
     update_stability_and_progress,
 )
+from .in_place import ImageSwitches
 from .moves import move_helpers
 from .moves.move_pods import ANCHOR_ROLE
 from .moves.move_preparation import MovePreparation
@@ -83,6 +86,7 @@ def build_upgrade_options(
         has_write_probe=params["write_probe"],
         max_write_gap_ms=params["max_write_gap_ms"],
         mqtt_secret=params["mqtt_secret"],
+        may_switch_images=params.get("in_place", False),
         **read_timing_options(params),
     )
 
@@ -145,6 +149,7 @@ class RollingUpdate(LoopOperation[UpgradeState]):
         self.recent_observation: Observation | None = None  # saves the next one, while it is recent
         self._limits = build_health_limits(ctx)
         self._volume_keeper = VolumeKeeper(ctx)
+        self._switches = ImageSwitches(ctx)
         self._logged_progress = LoggedProgress()
         self._has_restarted_member = False
         self._final_state = ""
@@ -177,6 +182,7 @@ class RollingUpdate(LoopOperation[UpgradeState]):
         state = UpgradeState(
             observation, health, update_stability_and_progress(Stability(), observation, health, options)
         )
+        state = self._add_switchable_members(state)
         obstacles = self._find_pod_obstacles(list_pods_to_check(state, options))
         action = decide_next_upgrade_action(replace(state, pod_obstacles=obstacles), options)
         preview: dict[str, t.Any] = {
@@ -189,7 +195,7 @@ class RollingUpdate(LoopOperation[UpgradeState]):
             preview["ordinal"] = action.ordinal
         if hasattr(action, "reason"):
             preview["reason"] = action.reason.code if isinstance(action.reason, Reason) else action.reason
-        return {**preview, "changed": isinstance(action, (KeepVolumesMounted, ReplacePod, RestoreStrategy))}
+        return {**preview, "changed": isinstance(action, Write) and not isinstance(action, RaisePartition)}
 
     def _observe_first(self) -> Observation:
         """Return an observation in which the pods of ``restart_plan`` count as outdated."""
@@ -201,6 +207,11 @@ class RollingUpdate(LoopOperation[UpgradeState]):
         if recent and self.ctx.kube.now() - recent.timestamp <= MAX_OBSERVATION_AGE_SECONDS:
             return recent
         return self.observer.observe()
+
+    def _add_switchable_members(self, state: UpgradeState) -> UpgradeState:
+        if not self.options.may_switch_images:
+            return state
+        return replace(state, switchable_ordinals=self._switches.list_ordinals(state.observation))
 
     def _find_pod_obstacles(self, ordinals: t.Collection[int]) -> dict[int, Reason]:
         obstacles = {}
@@ -264,7 +275,7 @@ class RollingUpdate(LoopOperation[UpgradeState]):
         state = UpgradeState(
             observation, health, stability, stop_reasons, self._has_restarted_member, clients, mounted
         )
-        return self._check_new_pods(state, previous.state if previous else None)
+        return self._check_new_pods(self._add_switchable_members(state), previous.state if previous else None)
 
     def _check_new_pods(self, state: UpgradeState, previous: UpgradeState | None) -> UpgradeState:
         """Return the state with the obstacles to the next restart. A helper pod gives up its quota."""
@@ -306,9 +317,7 @@ class RollingUpdate(LoopOperation[UpgradeState]):
             self.ctx.log(line)
         self._recorder.on_iteration(state, action)
 
-    def apply(
-        self, action: KeepVolumesMounted | ReplacePod | RaisePartition | RestoreStrategy, state: UpgradeState
-    ) -> bool:
+    def apply(self, action: Write, state: UpgradeState) -> bool:
         """Carry out the action. Return False, without writing, if the StatefulSet does not exist."""
         observation = state.observation
         if observation.sts is None:
@@ -317,14 +326,21 @@ class RollingUpdate(LoopOperation[UpgradeState]):
             if not self._volume_keeper.mount(observation, action.ordinals):
                 self._assume_slow_restarts(observation)
             return True
-        if isinstance(action, ReplacePod):
-            self._has_restarted_member = True
-            if action.needs_anchor and (member := find_member(observation, action.ordinal)):
-                move_helpers.keep_on_node(self.ctx, member)
-                for reason in self._find_pod_obstacles([action.ordinal]).values():
-                    raise reason.to_error()  # the anchor has taken the quota that the new pod needs
+        self._has_restarted_member |= isinstance(action, Restart)
+        if isinstance(action, SwitchImage):
+            self._executor.confirm_statefulset(observation.sts)
+            self._switches.switch(observation, action.ordinal)
+            return True
+        if isinstance(action, ReplacePod) and action.needs_anchor:
+            self._anchor(observation, action.ordinal)
         self._executor.apply(action, observation.sts)
         return True
+
+    def _anchor(self, observation: Observation, ordinal: int) -> None:
+        if member := find_member(observation, ordinal):
+            move_helpers.keep_on_node(self.ctx, member)
+            for reason in self._find_pod_obstacles([ordinal]).values():
+                raise reason.to_error()  # the anchor has taken the quota that the new pod needs
 
     def _assume_slow_restarts(self, observation: Observation) -> None:
         """Expect for the rest of the run that no helper pod keeps a restarting member's volume mounted."""

@@ -30,7 +30,7 @@ from ...render.changes import iter_changed_paths
 from ...render.pod_template import render_pod_template
 from ...server.command import list_duties
 from ...server.duties import LOG_HOLD
-from . import checks, patches, repair, resize_run, stage
+from . import checks, in_place, patches, repair, resize_run, stage
 from .changes import Changes, choose_template, limit_member_settings, parse_changes
 from .forecast import build_rollout_plan, format_rollout_plan
 from .image_trial import try_image
@@ -153,6 +153,7 @@ class Staging(Operation):
         )
         raise_first(self._change.check_raft_group_counts())
         plan["notes"] += resize_run.describe_resize_plan(ctx, statefulset, template)
+        plan["notes"] += in_place.describe_plan(statefulset["spec"]["template"], template)
         self._fit = _check_preconditions(ctx, request, draft, self._observation, self._health)
         plan["notes"] += self._fit.describe()
         self._change.open_engine_port(dry_run=True)

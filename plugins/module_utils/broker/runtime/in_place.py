@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Changes the CPU and memory of the running broker, so that no MQTT client is disconnected.
+"""Changes the broker's running pod: its CPU and memory, which disconnects no client, or its image.
 
 The StatefulSet has the update strategy ``OnDelete`` from the change of its template until the pod has the
 label of the new revision. Otherwise the controller would replace the pod. With a ``partition`` instead, a pod
@@ -9,19 +9,20 @@ that another playbook starts after a killed run would keep the old template fore
 
 from __future__ import annotations
 
+import contextlib
 import time
 import typing as t
 from dataclasses import replace
 from functools import partial
 
 from ...base.aliases import Object
-from ...base.errors import Conflict, TimedOut, end_sentence
+from ...base.errors import Conflict, Forbidden, InvalidObject, Refused, TimedOut, end_sentence
 from ...base.timing import STUCK_TIMEOUT_SECONDS
 from ...base.wait import describe_wait
 from ...cluster import history
 from ...cluster.broker_names import RESIZE_ANNOTATION, get_pod_name
 from ...cluster.managed_broker import Broker, patch_statefulset
-from ...engine import resize_rules
+from ...engine import image_switch, resize_rules
 from ...engine.context import ModuleContext
 from ...engine.pod_resize import cancel_resize, explain_why_pods_cannot_resize, request_resize
 from ...k8s.preconditions import write_unless_edited
@@ -84,8 +85,8 @@ def resize_pod(ctx: ModuleContext, broker: Broker, desired: Broker) -> bool:
     return False
 
 
-def write_objects(ctx: ModuleContext, broker: Broker, changes: list[ObjectChange]) -> None:
-    """Write a resized broker's objects, whose last one is the StatefulSet, and mark the pod as up to date."""
+def write_objects_keeping_pod(ctx: ModuleContext, broker: Broker, changes: list[ObjectChange]) -> Object:
+    """Write the broker's objects, whose last one is the StatefulSet. Return that with its new revision."""
     statefulset = broker.statefulset
     if statefulset["spec"]["updateStrategy"]["type"] != "OnDelete":
         patch = {
@@ -100,12 +101,16 @@ def write_objects(ctx: ModuleContext, broker: Broker, changes: list[ObjectChange
         describe_wait(f"The controller has not observed the new pod template of StatefulSet {broker.name}.")
         latest = require_broker(ctx, broker.name).statefulset
         if latest["status"].get("observedGeneration") == latest["metadata"]["generation"]:
-            break
-    else:
-        raise TimedOut(
-            f"The controller has not observed the new pod template of StatefulSet {broker.name}.",
-            "Run the ``broker`` playbook again.",
-        )
+            return latest
+    raise TimedOut(
+        f"The controller has not observed the new pod template of StatefulSet {broker.name}.",
+        "Run the ``broker`` playbook again.",
+    )
+
+
+def write_objects(ctx: ModuleContext, broker: Broker, changes: list[ObjectChange]) -> None:
+    """Write a resized broker's objects, and mark the pod as up to date."""
+    latest = write_objects_keeping_pod(ctx, broker, changes)
     labels = {REVISION_LABEL: latest["status"]["updateRevision"]}
     patch = {"metadata": {"uid": (broker.pod or {})["metadata"]["uid"], "labels": labels}}
     pod = ctx.kube.merge_patch("Pod", ctx.namespace, get_pod_name(broker.name), patch)
@@ -114,10 +119,33 @@ def write_objects(ctx: ModuleContext, broker: Broker, changes: list[ObjectChange
 
 
 def restore_update_strategy(ctx: ModuleContext, broker: Broker) -> None:
-    """End the strategy ``OnDelete`` of a resize. The broker's pod must be up to date."""
+    """End the strategy ``OnDelete`` of such a change. The broker's pod must be up to date."""
     if RESIZE_ANNOTATION in broker.annotations:
         strategy = {"type": "RollingUpdate", "rollingUpdate": {"partition": 0}}
         patch_statefulset(ctx.kube, broker, {RESIZE_ANNOTATION: None}, {"updateStrategy": strategy})
+
+
+def can_switch_image(ctx: ModuleContext, broker: Broker, template: Object) -> bool:
+    """Return whether a restart inside its pod gives the broker this template."""
+    running = _read_running_template(ctx, broker) if broker.is_ready and not broker.is_restart_due else None
+    if not (broker.pod and running and image_switch.is_image_only_change(running, template)):
+        return False
+    images = image_switch.get_image(running), image_switch.get_image(template)
+    with contextlib.suppress(Conflict):
+        if not (cause := image_switch.explain_why_pod_cannot_switch(ctx.kube, broker.pod, *images)):
+            return True
+        ctx.log(f"The broker cannot restart in place, so its pod is replaced: {end_sentence(cause)}")
+    return False
+
+
+def switch_image(ctx: ModuleContext, broker: Broker) -> bool:
+    """Restart the server with the template's image. Return False if the pod must be replaced after all."""
+    if broker.pod and broker.is_ready:
+        revision = broker.statefulset["status"]["updateRevision"]
+        with contextlib.suppress(Conflict, Forbidden, InvalidObject, Refused):
+            image_switch.switch_image(ctx.kube, broker.pod, broker.container["image"], revision)
+            return True
+    return False
 
 
 def _read_running_template(ctx: ModuleContext, broker: Broker) -> Object | None:
