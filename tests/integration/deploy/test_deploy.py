@@ -13,6 +13,7 @@ from itertools import pairwise
 
 import pytest
 
+from tests.integration.membership.support import deploy_generation
 from tests.integration.support.cluster import NAME, Cluster, Object, get_ready_time, kubectl, wait_healthy
 from tests.integration.support.members.raw_grpc import get_key, put_key, read_metrics
 from tests.integration.support.playbooks.upgrade_runs import read_pod_uid
@@ -24,8 +25,9 @@ PODS = [f"{NAME}-{i}" for i in range(3)]
 class LeaderWatch(threading.Thread):
     """Polls every member every 100 ms, and records each time that a raft group has more than one leader."""
 
-    def __init__(self, cluster: Cluster) -> None:
+    def __init__(self, cluster: Cluster, pods: t.Collection[str] = tuple(PODS)) -> None:
         super().__init__(daemon=True)
+        self.pods = pods
         self.cluster, self.stop_event = cluster, threading.Event()
         self.addresses: dict[str, str] = {}
         self.samples, self.double_leaders = 0, list[str]()
@@ -50,21 +52,23 @@ class LeaderWatch(threading.Thread):
         with contextlib.suppress(AssertionError):
             for pod in self.cluster.get("pod")["items"]:
                 name = pod["metadata"]["name"]  # the network test's empty server leads a cluster of its own
-                if name in PODS and "podIP" in pod["status"]:
+                if name in self.pods and "podIP" in pod["status"]:
                     self.addresses[name] = pod["status"]["podIP"]
 
 
 @pytest.mark.core
 @pytest.mark.gate
 def test_members_start_in_order_as_planned_and_a_second_deploy_writes_nothing(cluster, class_name):
-    own_class = {"pc_storage_class": class_name}  # another test may create the default class after the plan
-    plan = cluster.play_successfully("deploy", "--check", "--diff", **own_class)
+    # Another test may create the default class after the plan. This server has no volume guard, so it would
+    # bootstrap alone if a NetworkPolicy admitted it late; test_late_policy.py has that case.
+    options = {"pc_storage_class": class_name, "pc_network_policy": False}
+    plan = cluster.play_successfully("deploy", "--check", "--diff", **options)
     assert kubectl("get", "namespace", cluster.namespace, "--ignore-not-found") == ""
     assert "podManagementPolicy: OrderedReady" in plan.output
 
     watch = LeaderWatch(cluster)
     watch.start()
-    run = cluster.play("deploy", **own_class)
+    run = cluster.play("deploy", **options)
     watch.stop_event.set()
     watch.join()
     assert run.exit_code == 0, run.output
@@ -82,10 +86,24 @@ def test_members_start_in_order_as_planned_and_a_second_deploy_writes_nothing(cl
 
     before = cluster.read_resource_versions()
     assert health["waited_seconds"] >= 1 and Phrase.STABILITY_WAIT in run.output
-    unchanged = cluster.play_successfully("deploy", pc_stable_seconds="", **own_class)
+    unchanged = cluster.play_successfully("deploy", pc_stable_seconds="", **options)
     assert unchanged.changed == 0 and Phrase.STABILITY_WAIT not in unchanged.output, unchanged.output
     assert cluster.read_resource_versions() == before
-    assert cluster.play("deploy", "--check", **own_class).changed == 0
+    assert cluster.play("deploy", "--check", **options).changed == 0
+
+
+@pytest.mark.core
+@pytest.mark.gate
+def test_default_server_never_has_two_leaders_while_it_starts_behind_its_network_policy(cluster):
+    watch = LeaderWatch(cluster, [f"{NAME}-{ordinal}" for ordinal in (1, 2, 3)])
+    watch.start()
+    try:
+        deploy_generation(cluster, "v0_4")
+    finally:
+        watch.stop_event.set()
+        watch.join()
+    assert cluster.get("networkpolicy", NAME)["spec"]["ingress"]
+    assert len(watch.addresses) == 3 and watch.samples > 10 and watch.double_leaders == []
 
 
 def read_applied_indexes(cluster: Cluster, ordinal: int) -> dict[str, int]:
