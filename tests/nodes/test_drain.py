@@ -19,7 +19,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
     read_member_versions,
     start_upgrade,
     wait_for_leader_among,
-    wait_for_pod_deletion,
+    wait_for_restart,
 )
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.members import RealCluster
@@ -88,7 +88,7 @@ def test_upgrade_stops_before_restarting_a_member_whose_node_was_cordoned_meanwh
     node = read_member_nodes(cluster)[0]
     with expect_no_lost_writes(cluster):
         run = start_upgrade(cluster, "0.4.0", pc_step_timeout=25)
-        wait_for_pod_deletion(cluster, run, 2)
+        wait_for_restart(cluster, run, 2)
         kubectl("cordon", node)
         assert run.wait_for_exit() != 0 and "nowhere_to_go" in run.output, run.output
         assert read_member_versions(cluster)[0] == "0.3.0" and not list_unready_members(cluster)

@@ -5,17 +5,21 @@
 from __future__ import annotations
 
 import contextlib
-import signal
 import ssl
 import time
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.grpc import Endpoint
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.broker_volume import BROKER_ID
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.engine_role import (
+    decode_registration,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import LIST_NODES
 from cryptography import x509
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
 
 from tests.integration.broker.support import run_status
 from tests.integration.support.eventually import wait_until
-from tests.integration.support.members import unplanned
 from tests.integration.support.members.login import apply_secret
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.certificates import create_tls_data
@@ -155,16 +159,17 @@ def test_only_real_failures_of_topic_creations_are_counted(members, broker):
     status = run_status(members)
     assert status["broker_failed_topics"] == 0 and "duty_failed" not in status["codes"]
 
-    pods = [f"placement-center-{ordinal}" for ordinal in members.ordinals]
     with RawClient(broker.address, broker.superuser, "sensor", clean=True, keep_alive=600) as client:
-        client.socket.settimeout(60)
-        for pod in pods:
-            unplanned.send_signal(members, pod, signal.SIGSTOP)
+        leader = members.wait_for_leaders()["metadata_0"]
+        member = Endpoint(members.get("pod", f"placement-center-{leader}")["status"]["podIP"] + ":1228")
+        node = next(
+            each for each in map(decode_registration, member.stream(LIST_NODES)) if each.id == BROKER_ID
+        )
+        member.call(node.build_request(is_engine=False))  # no node is left to store a topic
         try:
             client.publish("never/created", "lost")  # the broker acknowledges this message
         finally:
-            for pod in pods:
-                unplanned.send_signal(members, pod, signal.SIGCONT)
+            member.call(node.build_request(is_engine=True))
     wait_until(lambda: f"{FAILED_TOPICS} 1" in read_agent(broker, "/metrics"), seconds=2 * READINGS_SECONDS)
     status = run_status(members)
     assert status["broker_failed_topics"] == 1 and "broker_writes_failed" in status["codes"]

@@ -16,7 +16,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
     read_pod_uid,
     start_upgrade,
     wait_for_condition,
-    wait_for_pod_deletion,
+    wait_for_restart,
 )
 from tests.integration.support.playbooks.user import Advice, list_commands
 
@@ -86,7 +86,7 @@ def test_following_the_hints_unblocks_an_upgrade_after_a_manual_edit_or_another_
 def check_operation_running_and_budget_closed(user):
     background_upgrade = start_upgrade(user.cluster, pc_env=user.variables["pc_env"], pc_stable_seconds=60)
     try:
-        wait_for_pod_deletion(user.cluster, background_upgrade, 2)
+        wait_for_restart(user.cluster, background_upgrade, 2)
         user.assert_no_problem()
         assert "15 seconds" in user.fail("operation_running", "upgrade").hint
     finally:

@@ -111,12 +111,12 @@ def test_stopped_broker_blocks_the_rest_of_a_canary_upgrade_but_not_the_rollback
     broker = install_broker(cluster, tmp_path)
     canary = get_receipt(play(cluster, "upgrade", pc_image=SERVER.next, pc_canary=True))
     assert canary["clients"].get("members") == [1, 2, 3], canary["clients"]
-    uids = read_pod_uids(cluster)
+    servers = [upgrade_runs.identify_server(cluster, ordinal) for ordinal in cluster.ordinals]
 
     broker.stop()
     failure = play(cluster, "upgrade", pc_image=SERVER.next, pc_evidence=False, **SHORT_TIMEOUT).failure()
     assert (failure["reason"], failure["state"]) == ("clients_stalled", "held")
-    assert read_pod_uids(cluster) == uids
+    assert [upgrade_runs.identify_server(cluster, ordinal) for ordinal in cluster.ordinals] == servers
 
     assert_not_measured(play(cluster, "rollback"), POD)
     assert not upgrade_runs.read_annotation(cluster, "clients-flowed")

@@ -15,10 +15,12 @@ from tests.integration.support.playbooks.upgrade_runs import (
     deploy_cluster,
     read_annotation,
     read_member_versions,
+    read_partition,
+    read_pod_uid,
     run_rollback,
     run_upgrade,
     start_upgrade,
-    wait_for_pod_deletion,
+    wait_for_restart,
 )
 
 
@@ -36,7 +38,7 @@ def test_upgrade_restarts_one_member_at_a_time_and_rollback_restores_the_configu
     )
     assert cluster.read_resource_versions() == before, "a dry run must change nothing"
     with Writer(cluster) as writer:
-        run = run_upgrade(cluster, "0.4.0")
+        run = run_upgrade(cluster, "0.4.0", pc_in_place=False)
         assert run.exit_code == 0, run.output
         creation_times = [
             cluster.get("pod", f"{NAME}-{o}")["metadata"]["creationTimestamp"] for o in range(3)
@@ -145,6 +147,7 @@ def check_broken_version_is_rolled_back(cluster: Cluster, version: str, reason: 
 
 
 def check_canary_and_pause_stop_after_one_member(cluster: Cluster) -> None:
+    uids = [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals]
     canary = run_upgrade(cluster, "0.4.0", pc_canary=True)
     assert canary.exit_code == 0 and canary.last_result("pc_partition_step")["state"] == "canary", (
         canary.output
@@ -152,6 +155,7 @@ def check_canary_and_pause_stop_after_one_member(cluster: Cluster) -> None:
     assert (
         read_member_versions(cluster) == ["0.3.0", "0.3.0", "0.4.0"]
         and read_annotation(cluster, "state") == "canary"
+        and read_partition(cluster) == 2
     )
     assert cluster.play("pause").exit_code == 0
     paused = run_upgrade(cluster, "0.4.0")
@@ -161,6 +165,10 @@ def check_canary_and_pause_stop_after_one_member(cluster: Cluster) -> None:
     assert read_member_versions(cluster) == ["0.3.0", "0.3.0", "0.4.0"]
     assert cluster.play("pause", pc_paused=False).exit_code == 0
     assert run_upgrade(cluster, "0.4.0").exit_code == 0 and read_member_versions(cluster) == ["0.4.0"] * 3
+    assert [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals] == uids, "the pods must stay"
+    status = cluster.get("statefulset", NAME)["status"]
+    assert (status["updatedReplicas"], status["currentRevision"]) == (3, status["updateRevision"])
+    kubectl("rollout", "status", f"statefulset/{NAME}", "-n", cluster.namespace, "--timeout=5s")
 
 
 def check_leader_is_upgraded_last(cluster: Cluster) -> None:
@@ -186,7 +194,7 @@ def test_upgrade_blocks_a_second_upgrade_and_stops_when_the_pod_template_is_chan
     deploy_cluster(cluster)
     with Writer(cluster) as writer:
         run = start_upgrade(cluster, "0.4.0", pc_stable_seconds=15)  # must outlast the second run's start
-        wait_for_pod_deletion(cluster, run, 2)
+        wait_for_restart(cluster, run, 2)
         second_failure = run_upgrade(cluster, "0.4.1").failure()
         assert (
             second_failure["reason"] in ("operation_running", "changed_meanwhile")
@@ -194,7 +202,7 @@ def test_upgrade_blocks_a_second_upgrade_and_stops_when_the_pod_template_is_chan
         ), second_failure
         assert run.wait_for_exit() == 0 and read_member_versions(cluster) == ["0.4.0"] * 3
         run = start_upgrade(cluster, "0.4.1")
-        wait_for_pod_deletion(cluster, run, 2)
+        wait_for_restart(cluster, run, 2)
         patch = '{"spec":{"template":{"metadata":{"annotations":{"somebody":"else"}}}}}'
         kubectl("patch", "statefulset", NAME, "-n", cluster.namespace, "--type=merge", "-p", patch)
         assert run.wait_for_exit() != 0 and read_annotation(cluster, "reason") == "foreign_change"

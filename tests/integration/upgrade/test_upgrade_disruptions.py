@@ -23,7 +23,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
     read_pod_uid,
     start_upgrade,
     wait_for_leader_among,
-    wait_for_pod_deletion,
+    wait_for_restart,
 )
 
 
@@ -45,9 +45,9 @@ def test_member_evicted_during_an_upgrade_returns_on_the_version_that_it_ran_bef
     wait_healthy(cluster)
     with Writer(cluster) as writer:
         run = start_upgrade(cluster, "0.4.0")
-        wait_for_pod_deletion(cluster, run, 2)
+        wait_for_restart(cluster, run, 2)
         kill_member(cluster, wait_for_leader_among(cluster, 0, 1))
-        wait_for_pod_deletion(cluster, run, 1)
+        wait_for_restart(cluster, run, 1)
         upgraded_pod_uid = read_pod_uid(cluster, 2)
         evict_or_delete_pod(cluster, 2)
         first_new_uid = wait_until(
@@ -56,7 +56,7 @@ def test_member_evicted_during_an_upgrade_returns_on_the_version_that_it_ran_bef
         assert run.wait_for_exit() == 0 and read_member_versions(cluster) == ["0.4.0"] * 3, run.output
         assert read_pod_uid(cluster, 2) == first_new_uid, "the member must not need a second upgrade"
         run = start_upgrade(cluster, "0.4.1")
-        wait_for_pod_deletion(cluster, run, 2)
+        wait_for_restart(cluster, run, 2)
         waiting_pod_uid = read_pod_uid(cluster, 0)
         evict_or_delete_pod(cluster, 0)
         run.wait_until(
@@ -97,14 +97,14 @@ def test_upgrade_survives_short_kubelet_and_api_outages_and_fails_with_a_receipt
         kubeconfig.write_text(json.dumps(options["kubeconfig"]))
         cluster.env["K8S_AUTH_KUBECONFIG"] = str(kubeconfig)
         run = start_upgrade(cluster, "0.4.0")
-        wait_for_pod_deletion(cluster, run, 2)
+        wait_for_restart(cluster, run, 2)
         proxy_faults.is_down = True
         time.sleep(20)
         assert read_member_versions(cluster)[:2] == ["0.3.0", "0.3.0"], (
             "no member may restart without the API server"
         )
         proxy_faults.is_down = False
-        wait_for_pod_deletion(cluster, run, 1)
+        wait_for_restart(cluster, run, 1)
         restart_kubelet(2)
         assert run.wait_for_exit() == 0 and read_member_versions(cluster) == ["0.4.0"] * 3, run.output
         assert proxy_faults.disrupted_requests and any("unreachable" in line for line in run.lines), (
@@ -112,7 +112,7 @@ def test_upgrade_survives_short_kubelet_and_api_outages_and_fails_with_a_receipt
         )
         cluster.env["XDG_STATE_HOME"] = str(tmp_path)
         run = start_upgrade(cluster, "0.4.1", pc_step_timeout=10)
-        wait_for_pod_deletion(cluster, run, 2)
+        wait_for_restart(cluster, run, 2)
         proxy_faults.is_down = True
         assert run.wait_for_exit() != 0
         proxy_faults.is_down = False

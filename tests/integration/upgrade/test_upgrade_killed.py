@@ -16,11 +16,11 @@ from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks.upgrade_runs import (
     PlaybookProcess,
     deploy_cluster,
+    identify_server,
     list_unready_members,
     read_annotation,
     read_member_versions,
     read_partition,
-    read_pod_uid,
     run_rollback,
     run_upgrade,
     start_upgrade,
@@ -66,9 +66,9 @@ def start_and_kill(
 
 
 def build_pod_replaced_condition(cluster: Cluster) -> t.Callable[[PlaybookProcess], bool]:
-    """Return a condition that is true once any member's current pod has been deleted."""
-    before = [read_pod_uid(cluster, o) for o in range(3)]
-    return lambda _run: [read_pod_uid(cluster, o) for o in range(3)] != before
+    """Return a condition that is true once any member's current pod has been deleted or changed."""
+    before = [identify_server(cluster, o) for o in range(3)]
+    return lambda _run: [identify_server(cluster, o) for o in range(3)] != before
 
 
 def build_phase_condition(ordinal: int, phase: str) -> t.Callable[[PlaybookProcess], bool]:

@@ -95,13 +95,15 @@ class NewTopics:
         while time.monotonic() < deadline:
             if address := self._routes.choose(classify(call.path)):
                 try:
-                    for request in build_requests(_read_records(Endpoint(address), call)):
-                        Endpoint(self._broker_address).call(request)
+                    updates = list(_read_records(Endpoint(address), call))
                 except CallFailed:
                     self._routes.report_failure(address)
                     time.sleep(DOUBTFUL_UPDATE_SECONDS)
-                else:
-                    return
+                    continue
+                with contextlib.suppress(CallFailed):  # the broker then reports the topic as failed
+                    for request in build_requests(updates):
+                        Endpoint(self._broker_address).call(request, ANNOUNCE_SECONDS)
+                return
 
 
 def _get_field(call: GrpcCall, number: int) -> bytes:

@@ -101,13 +101,22 @@ def _is_ready(pod: Object) -> bool:
     conditions = {
         condition["type"]: condition["status"] for condition in pod.get("status", {}).get("conditions", [])
     }
-    return conditions.get("Ready") == "True" and "deletionTimestamp" not in pod["metadata"]
+    if conditions.get("Ready") != "True" or "deletionTimestamp" in pod["metadata"]:
+        return False
+    planned = pod["metadata"].get("annotations", {}).get("placement-center.robustmq.io/planned-restart", "")
+    return not any(each["containerID"] in planned for each in pod["status"]["containerStatuses"])
 
 
 def read_pod_uid(cluster: Cluster, ordinal: int) -> str:
     """Return the UID of a member's pod, or "" if the pod is missing or terminating."""
     meta = cluster.find("pod", f"{NAME}-{ordinal}").get("metadata", {})
     return "" if "deletionTimestamp" in meta else str(meta.get("uid", ""))
+
+
+def identify_server(cluster: Cluster, ordinal: int) -> tuple[str, str]:
+    """Return a value that changes when a playbook restarts the member, with or without its pod."""
+    labels = cluster.find("pod", f"{NAME}-{ordinal}").get("metadata", {}).get("labels", {})
+    return read_pod_uid(cluster, ordinal), labels.get("controller-revision-hash", "")
 
 
 def wait_for_condition(condition: t.Callable[[], t.Any], description: str, seconds: float = 120) -> None:
@@ -256,12 +265,10 @@ def start_upgrade(
     return PlaybookProcess(cluster, playbook, _build_variables(version, variables))
 
 
-def wait_for_pod_deletion(cluster: Cluster, run: PlaybookProcess, ordinal: int) -> None:
-    """Wait until the playbook has deleted this member's current pod."""
-    before = read_pod_uid(cluster, ordinal)
-    run.wait_until(
-        lambda: read_pod_uid(cluster, ordinal) != before, f"the pod of member {ordinal} is deleted"
-    )
+def wait_for_restart(cluster: Cluster, run: PlaybookProcess, ordinal: int) -> None:
+    """Wait until the playbook has deleted this member's current pod, or has changed its image."""
+    before = identify_server(cluster, ordinal)
+    run.wait_until(lambda: identify_server(cluster, ordinal) != before, f"member {ordinal} restarts")
 
 
 def wait_for_leader_among(cluster: Cluster, *candidates: int) -> int:

@@ -71,6 +71,9 @@ class SimulatedPod:
     unready_until: int = 0  # the readiness probe fails until this time
     node_lost_until: int = 0
     ready_since: int | None = None
+    planned_restart_count: int = 0
+    old_revision: str = ""  # the server that still runs after a change of the image, until ``stops_at``
+    stops_at: int = 0
 
 
 @dataclass
@@ -149,6 +152,7 @@ class World:
         self.template, self.partition, self.strategy = "a", 0, "RollingUpdate"
         self.current_revision, self.update_revision = "a", "a"
         self.generation = self.observed_generation = self.resource_version = self._created_pod_count = 0
+        self.updated_replicas = MEMBER_COUNT
         self.controller_down_until = self.read_errors_until = 0
         self.raft_unreadable_until: dict[int, int] = {}  # by ordinal
         self.annotations: dict[str, str] = {}
@@ -171,7 +175,7 @@ class World:
         )
 
     def is_broken(self, pod: SimulatedPod) -> bool:
-        behavior = self.behavior_by_revision.get(pod.revision, "good")
+        behavior = self.behavior_by_revision.get(pod.old_revision or pod.revision, "good")
         has_crashed = (
             behavior == "breaks"
             and pod.ready_since is not None
@@ -181,7 +185,7 @@ class World:
 
     def is_serving(self, ordinal: int) -> bool:
         pod = self.pods[ordinal]
-        return pod is not None and pod.ready and self.is_running(ordinal)
+        return pod is not None and pod.ready and not pod.old_revision and self.is_running(ordinal)
 
     def get_pod_revision(self, ordinal: int) -> str:
         pod = self.pods[ordinal]
@@ -228,6 +232,10 @@ class World:
         for ordinal, pod in self.pods.items():
             if pod is not None and pod.removed_at is not None and self.now >= pod.removed_at:
                 self.pods[ordinal] = None
+            elif pod is not None and pod.old_revision and self.now >= pod.stops_at:
+                pod.old_revision, pod.ready, pod.ready_since = "", False, None
+                pod.restart_count = max(pod.restart_count, pod.planned_restart_count)
+                pod.serves_at = max(pod.serves_at, self.now + self.startup_seconds)
         frozen_ids = {
             self.id_by_ordinal[ordinal]
             for ordinal, pod in self.pods.items()
@@ -277,6 +285,9 @@ class World:
         if self.now < self.controller_down_until:
             return
         self.observed_generation, self.update_revision = self.generation, self.template
+        self.updated_replicas = sum(
+            pod.revision == self.template and pod.removed_at is None for pod in self.pods.values() if pod
+        )
         for ordinal, pod in self.pods.items():
             if pod is None:
                 self._create_pod(ordinal)
@@ -338,6 +349,15 @@ class World:
             raise Conflict
         self._terminate_pod(ordinal)
 
+    def switch_image(self, ordinal: int, observed: Pod, revision: str) -> None:
+        """Change a pod's image and label. Its old server stays Ready for two more seconds."""
+        pod = self.pods[ordinal]
+        is_same = pod and (pod.uid, pod.restart_count) == (observed.uid, observed.restart_count)
+        if not (pod and is_same and self.is_serving(ordinal)):
+            raise Conflict
+        pod.old_revision, pod.revision, pod.stops_at = pod.revision, revision, self.now + 2
+        pod.planned_restart_count = pod.restart_count + 1
+
     # Fault injection
 
     def evict_pod(self, ordinal: int) -> None:
@@ -346,6 +366,7 @@ class World:
     def kill_process(self, ordinal: int) -> None:
         pod = self.pods[ordinal]
         if pod is not None and pod.removed_at is None and self.is_running(ordinal):
+            pod.stops_at = self.now
             pod.restart_count, pod.serves_at, pod.ready, pod.ready_since = (
                 pod.restart_count + 1,
                 self.now + self.startup_seconds,
@@ -402,6 +423,7 @@ class World:
             self.template,
             dict(self.annotations),
             str(self.resource_version),
+            updated_replicas=self.updated_replicas,
         )
         nodes = {"node": Node("node", True), "lost": lost_node}
         return dataclasses.replace(
@@ -428,7 +450,7 @@ class World:
         is_running = self.is_running(ordinal)
         is_broken = self.is_broken(pod)
         problem_code = (
-            PROBLEM_CODE_BY_BEHAVIOR[self.behavior_by_revision[pod.revision]]
+            PROBLEM_CODE_BY_BEHAVIOR[self.behavior_by_revision[pod.old_revision or pod.revision]]
             if is_broken and self.now >= pod.serves_at
             else ""
         )
@@ -437,8 +459,8 @@ class World:
             f"pc-{ordinal}",
             pod.uid,
             "Running",
-            pod.ready,
-            pod.removed_at is not None,
+            pod.ready and not pod.old_revision,
+            pod.removed_at is not None or bool(pod.old_revision),
             pod.restart_count,
             "img:1",
             pod.revision,
@@ -447,6 +469,8 @@ class World:
             is_running,
             problem_code,
             problem_code,
+            started_at=_format_timestamp(pod.serves_at),
+            planned_restart_count=pod.planned_restart_count,
         )
         raft = (
             {group.name: self._build_raft_view(group, member_id) for group in self.groups}

@@ -23,6 +23,7 @@ UNVERSIONED = (
     "certificate-renewal",
     "shared-groups",
     "failed-topics",
+    "call-relay",
 )
 
 

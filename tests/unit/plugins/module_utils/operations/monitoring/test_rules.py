@@ -232,6 +232,16 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
         "QuorumAtRisk MemberDown OperationUnfinished",
     ),
     "a member crashes repeatedly": ({RESTARTS: lambda minute: minute // 5}, "MemberRestarting"),
+    "a member gets new images in its pod": (
+        {
+            RESTARTS: lambda minute: minute // 5,
+            **{
+                format_series("kube_pod_container_info", pod="pc-1", image_spec=each): always(1)
+                for each in "ab"
+            },
+        },
+        "",
+    ),
     "a crashing member is replaced": ({RESTARTS: during(6, 0, 3)}, ""),
     "writes fail": (fail_writes(20), "WriteFailures"),
     "records are missing": ({MISSING: during(5, 0)}, "MemberIncomplete"),

@@ -15,6 +15,10 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
     evaluate_health,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.members import (
+    find_member,
+    is_serving,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     PAUSED_ANNOTATION,
     STAGED_ANNOTATION,
@@ -29,12 +33,15 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.m
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.decide import (
     Action,
     Done,
+    LowerPartition,
     RaisePartition,
     ReachedTarget,
-    ReplacePod,
+    Restart,
     RestoreStrategy,
+    SwitchImage,
     UpgradeOptions,
     UpgradeState,
+    Write,
     decide_next_upgrade_action,
     update_stability_and_progress,
 )
@@ -49,6 +56,7 @@ from ...simulation import MAJORITY, MEMBER_COUNT, Conflict, RevisionBehavior, Wo
 EXAMPLES = int(os.environ.get("ROLLOUT_EXAMPLES", count_examples(gate=100, thorough=1000)))
 STABLE_SECONDS, STEP_TIMEOUT, STUCK_TIMEOUT = 6, 60, 15
 MAX_SECONDS = 1000  # simulated seconds within which a run must end
+ALL_MEMBERS = frozenset(range(MEMBER_COUNT))
 FAULTS_END_AT = 130  # no fault begins or lasts after this
 
 
@@ -81,6 +89,7 @@ class Script:
     rest_partition: int = 0
     rollback_at: int | None = None  # the second at which the user rolls back, whatever the state
     rollback_uses_on_delete: bool = True
+    switchable: frozenset[int] = frozenset()  # the members, counted from 0, whose pods can take a new image
 
 
 class Driver:
@@ -190,32 +199,44 @@ class Driver:
         self.stability = update_stability_and_progress(
             self.stability, observed, health, self.options, self.did_write
         )
-        action = decide_next_upgrade_action(UpgradeState(observed, health, self.stability), self.options)
+        switchable = frozenset(
+            member.ordinal
+            for member in observed.members
+            if member.ordinal - world.first_ordinal in self.script.switchable and is_serving(member)
+        )
+        state = UpgradeState(observed, health, self.stability, switchable_ordinals=switchable)
+        action = decide_next_upgrade_action(state, self.options)
         self.did_write = False
-        if isinstance(action, ReplacePod | RaisePartition | RestoreStrategy):
+        if isinstance(action, Write):
             self.event_log.append(f"{world.now} {action}")
-            violation = self.explain_why_unsafe(action) if isinstance(action, ReplacePod) else ""
+            violation = self.explain_why_unsafe(action) if isinstance(action, Restart) else ""
             if self.observation_count in self.script.delayed_after:
                 self.pass_time(1)
-            assert observed.sts is not None
             try:
-                self.perform(action, observed.sts.resource_version)
+                self.perform(action, observed)
             except Conflict:
                 return Wait(())
             assert not violation, (f"{action}: {violation}", self.event_log)
             self.did_write = True
             self.replaced_ordinals += (
                 [action.ordinal]
-                if isinstance(action, ReplacePod) and action.ordinal not in self.replaced_ordinals[-1:]
+                if isinstance(action, Restart) and action.ordinal not in self.replaced_ordinals[-1:]
                 else []
             )
         if self.observation_count in self.script.killed_after:
             self.start_new_run()
         return action
 
-    def perform(self, action: ReplacePod | RaisePartition | RestoreStrategy, version: str) -> None:
-        world = self.world
-        if isinstance(action, RaisePartition):
+    def perform(self, action, observed) -> None:
+        world, version = self.world, observed.sts.resource_version
+        if isinstance(action, SwitchImage):
+            world.patch(version, annotations={STATE_ANNOTATION: f"rolling {action.ordinal} {world.now}"})
+            pod = find_member(observed, action.ordinal).pod
+            world.switch_image(action.ordinal, pod, observed.sts.update_revision)
+        elif isinstance(action, LowerPartition):
+            world.patch(version, partition=action.partition)
+            self.requested_ordinal = world.first_ordinal + action.partition  # if it was just evicted
+        elif isinstance(action, RaisePartition):
             world.patch(version, partition=action.partition)
         elif isinstance(action, RestoreStrategy):
             world.patch(version, partition=action.partition, strategy="RollingUpdate")
@@ -226,7 +247,7 @@ class Driver:
             world.patch(version, partition=action.partition)
             self.requested_ordinal = action.ordinal
 
-    def explain_why_unsafe(self, move: ReplacePod) -> str:
+    def explain_why_unsafe(self, move: Restart) -> str:
         """Return why the cluster's true state forbids replacing the pod, or "" if replacing is safe."""
         world, o = self.world, move.ordinal
         others = [x for x in world.id_by_ordinal if x != o]
@@ -370,6 +391,8 @@ SCRIPTS = st.builds(
     rest_partition=st.sampled_from([0, 0, MEMBER_COUNT]),
     rollback_at=st.one_of(st.none(), st.none(), st.integers(1, 120)),
     rollback_uses_on_delete=st.booleans(),
+    switchable=st.sampled_from([frozenset(), ALL_MEMBERS])
+    | st.frozensets(st.sampled_from(sorted(ALL_MEMBERS))),
 )
 # Failures are not shrunk, because shrinking can take longer than all histories together. The event log of a
 # failure is short enough to read.
@@ -433,6 +456,9 @@ def run_to_completion(script: Script) -> Driver:
         Script(leader_last=True, groups=3, leaders=(3, 1, 2)),
         Script(max_updated_members=1, rest_partition=MEMBER_COUNT),
         Script(first_ordinal=1, rollback_at=30),
+        Script(switchable=ALL_MEMBERS, max_updated_members=1, rest_partition=MEMBER_COUNT),
+        Script(switchable=ALL_MEMBERS, leader_last=True, groups=3, leaders=(3, 1, 2)),
+        Script(switchable=frozenset({0, 2}), first_ordinal=1, rollback_at=30),
     ],
 )
 def test_update_interrupted_at_any_step_ends_in_the_same_state_as_an_uninterrupted_update(
@@ -463,6 +489,38 @@ def test_update_without_faults_replaces_each_pod_once_and_in_order() -> None:
     assert list_replaced_ordinals(Script(first_ordinal=1)) == [3, 2, 1]
 
 
+def test_update_in_place_keeps_every_pod_and_lowers_the_partition_one_member_at_a_time() -> None:
+    driver, partitions = Driver(Script(switchable=ALL_MEMBERS)), []
+    uids = [pod.uid for pod in driver.world.pods.values()]
+    while not isinstance(driver.run(driver.world.now + 1), Done):
+        partitions.append(driver.world.partition)
+    assert [pod.uid for pod in driver.world.pods.values()] == uids
+    assert driver.replaced_ordinals == [2, 1, 0] and list(dict.fromkeys(partitions)) == [3, 2, 1, 0]
+
+
+def test_partition_is_not_lowered_before_the_controller_has_seen_the_new_label() -> None:
+    driver = Driver(Script(switchable=ALL_MEMBERS))
+    while not driver.replaced_ordinals:
+        driver.pass_time(1)
+        driver.run_iteration()
+    driver.world.controller_down_until = driver.world.now + 20
+    driver.run(driver.world.controller_down_until - 2)
+    assert driver.world.partition == MEMBER_COUNT and isinstance(driver.finish(), Done)
+
+
+@pytest.mark.parametrize("use_on_delete", [False, True])
+def test_last_member_that_fails_in_place_can_be_rolled_back(use_on_delete: bool) -> None:
+    """The controller calls the revision current as soon as the last Ready pod has its label."""
+    driver = Driver(Script(switchable=ALL_MEMBERS, leader_last=use_on_delete))
+    while len(driver.replaced_ordinals) < MEMBER_COUNT:
+        driver.run(driver.world.now + 1)
+    driver.pass_time(1)
+    driver.world.fail_readiness_probe(driver.replaced_ordinals[-1], 10 * MAX_SECONDS)
+    assert isinstance(driver.finish(), Hold)
+    driver.roll_back()
+    assert isinstance(driver.finish(), Done)
+
+
 @pytest.mark.parametrize(
     "behavior, code",
     [
@@ -473,12 +531,12 @@ def test_update_without_faults_replaces_each_pod_once_and_in_order() -> None:
     ],
 )
 @pytest.mark.parametrize("use_on_delete", [False, True])
+@pytest.mark.parametrize("switchable", [frozenset(), ALL_MEMBERS])
 def test_bad_revision_stops_the_update_at_the_first_member_and_can_be_rolled_back(
-    behavior: RevisionBehavior, code: str, use_on_delete: bool
+    behavior: RevisionBehavior, code: str, use_on_delete: bool, switchable: frozenset[int]
 ) -> None:
-    driver = Driver(
-        Script(revision_behavior=behavior, leader_last=use_on_delete, groups=3, leaders=(3, 1, 2))
-    )
+    script = Script(revision_behavior=behavior, leader_last=use_on_delete, groups=3, leaders=(3, 1, 2))
+    driver = Driver(replace(script, switchable=switchable))
     stopped = driver.finish()
     assert isinstance(stopped, Hold) and stopped.reasons[0].code == code
     assert (
