@@ -9,6 +9,7 @@ byte code, and every start of a pod waits for this program.
 
 from __future__ import annotations
 
+import gc
 import importlib.machinery
 import importlib.util
 import marshal
@@ -18,10 +19,12 @@ import sys
 PACKAGE = "placement_center"
 _OLDEST_PYTHON = (3, 11)
 # The standard library imports these only when they are used, which every start of the agent does.
-_LATE_MODULES = ("encodings.ascii", "encodings.idna", "encodings.latin_1", "glob", "runpy", "warnings")
+_LATE_MODULES = ("encodings.ascii", "encodings.latin_1", "glob", "runpy")
 # OpenSSL would take 4 MiB of memory. The agent needs no TLS, and Python has its own hash functions.
 _OMITTED_MODULES = ("ssl", "_ssl", "_hashlib")
 _INTERACTIVE_PACKAGES = ("ensurepip", "idlelib", "profiling", "pydoc_data", "tkinter", "turtledemo")
+_LIBRARY = os.path.dirname(os.__file__)
+_UNCHECKED_HEADER = (importlib.util.MAGIC_NUMBER + b"\1").ljust(16, b"\0")  # see PEP 552
 
 
 def install(sources: dict[str, str]) -> None:
@@ -33,59 +36,66 @@ def install(sources: dict[str, str]) -> None:
         )
     if os.statvfs(folder).f_flag & os.ST_NOEXEC:
         raise SystemExit("The agent cannot run from its emptyDir volume, which this node mounts with noexec.")
-    scratch = f"{folder}/scratch"
-    _remove_folder(scratch)
-    _import_agent(sources, scratch)
-    _copy_loaded_modules(f"{folder}/modules")
-    _copy_other_modules(f"{folder}/modules")
-    _copy_libraries(folder)
-    _copy(sys.executable, f"{folder}/bin/python")  # it may look for libraries in ../lib first
-    _write(f"{folder}/bin/python._pth", b"../modules\n")  # Python then searches no other folder
-    _remove_folder(scratch)
+    gc.disable()
+    # The two processes take about equally long, and write different files.
+    if child := os.fork():
+        _compile_standard_modules(_list_standard_imports(sources), folder)
+        _copy_libraries(folder)
+        if os.waitpid(child, 0)[1]:
+            raise SystemExit("The agent's files could not be copied into its emptyDir volume.")
+    else:
+        _write_agent(sources, f"{folder}/modules/{PACKAGE}")
+        _copy_standard_library(f"{folder}/modules")
+        _copy(sys.executable, f"{folder}/bin/python")  # it may look for libraries in ../lib first
+        _write(f"{folder}/bin/python._pth", b"../modules\n")  # Python then searches no other folder
+    os._exit(0)  # without unloading the modules
 
 
-def _import_agent(sources: dict[str, str], scratch: str) -> None:
-    for module, text in sources.items():
-        _write(f"{scratch}/{PACKAGE}/{module.replace('.', '/')}.py", text.encode())
-    for package, _folders, _files in os.walk(f"{scratch}/{PACKAGE}"):
-        _write(f"{package}/__init__.py", b"")
-    sys.path.insert(0, scratch)
-    sys.pycache_prefix = f"{scratch}/compiled"  # so that ``_copy_loaded_modules`` compiles nothing again
+def _list_standard_imports(sources: dict[str, str]) -> list[str]:
+    """Return the modules of the standard library that these files import."""
+    lines = (line for text in sources.values() for line in text.split("\n"))
+    names = {line.split()[1] for line in lines if line.startswith(("import ", "from "))}
+    return sorted(name for name in names if name.partition(".")[0] in sys.stdlib_module_names)
+
+
+def _compile_standard_modules(names: list[str], folder: str) -> None:
+    """Import these modules, and store the byte code of all modules that are loaded then."""
+    sys.pycache_prefix = f"{folder}/scratch"  # so that ``get_code`` compiles nothing again
+    _remove_folder(sys.pycache_prefix)
     sys.modules.update(dict.fromkeys(_OMITTED_MODULES))  # type: ignore[arg-type]
-    entries = [module for module in sources if module.startswith(("agent.main", "agent.duties."))]
-    for module in (*_LATE_MODULES, *(f"{PACKAGE}.{entry}" for entry in entries)):
-        importlib.import_module(module)
+    for name in (*names, *_LATE_MODULES):
+        importlib.import_module(name)
+    for module in list(sys.modules.values()):
+        loader = getattr(getattr(module, "__spec__", None), "loader", None)
+        if isinstance(loader, importlib.machinery.SourceFileLoader):
+            _write_code(f"{folder}/modules{loader.path.removeprefix(_LIBRARY)}", loader.get_code(loader.name))
+    _remove_folder(sys.pycache_prefix)
 
 
-def _copy_loaded_modules(target: str) -> None:
-    for name, module in list(sys.modules.items()):
-        spec = getattr(module, "__spec__", None)
-        if spec and spec.name != name:  # the file has put another module in its place
-            parent = sys.modules.get(name.rpartition(".")[0])
-            spec = importlib.machinery.PathFinder.find_spec(name, getattr(parent, "__path__", []))
-        if spec is None:
-            continue
-        path = f"{target}/{spec.name.replace('.', '/')}"
-        if isinstance(spec.loader, importlib.machinery.ExtensionFileLoader):
-            _copy(spec.origin, f"{path}.so")
-        elif isinstance(spec.loader, importlib.machinery.SourceFileLoader):
-            header = importlib.util.MAGIC_NUMBER.ljust(16, b"\0")
-            file = f"{path}/__init__.pyc" if spec.submodule_search_locations else f"{path}.pyc"
-            _write(file, header + marshal.dumps(spec.loader.get_code(name)))
+def _write_code(source_path: str, code: object) -> None:
+    parent, name = os.path.split(source_path.removesuffix(".py"))
+    content = _UNCHECKED_HEADER + marshal.dumps(code)  # type: ignore[arg-type]
+    _write(f"{parent}/__pycache__/{name}.{sys.implementation.cache_tag}.pyc", content)
 
 
-def _copy_other_modules(target: str) -> None:
-    """Copy the rest of the standard library without compiling it: its modules import each other lazily."""
-    library = os.path.dirname(os.__file__)
+def _write_agent(sources: dict[str, str], target: str) -> None:
+    files = {f"{target}/{module.replace('.', '/')}.py": text for module, text in sources.items()}
+    packages = {f"{parent}/__init__.py": "" for parent in (target, *map(os.path.dirname, files))}
+    for path, text in (files | packages).items():
+        _write(path, text.encode())
+        _write_code(path, compile(text, path, "exec", dont_inherit=True))
+
+
+def _copy_standard_library(target: str) -> None:
+    """Copy also the modules that the agent does not import: they import each other lazily."""
     names = sys.stdlib_module_names.difference(_OMITTED_MODULES, _INTERACTIVE_PACKAGES)
-    for parent, _folders, files in os.walk(library):
-        package = parent.removeprefix(library).removeprefix("/lib-dynload")
+    for parent, folders, files in os.walk(_LIBRARY):
+        package = parent.removeprefix(_LIBRARY).removeprefix("/lib-dynload")
+        folders[:] = {*folders} - {"__pycache__"} if package else {*folders} & {*names, "lib-dynload"}
         for file in files:
-            module = f"{package}/{file.partition('.')[0]}"
-            suffix = os.path.splitext(file)[1]
-            is_wanted = suffix in (".py", ".so") and module.split("/")[1] in names
-            if is_wanted and not any(os.path.exists(f"{target}{module}{end}") for end in (".pyc", ".so")):
-                _copy(f"{parent}/{file}", f"{target}{module}{suffix}")
+            module, suffix = file.partition(".")[0], os.path.splitext(file)[1]
+            if suffix in (".py", ".so") and (package or module in names):
+                _copy(f"{parent}/{file}", f"{target}{package}/{module}{suffix}")
 
 
 def _copy_libraries(folder: str) -> None:
@@ -105,12 +115,13 @@ def _copy_libraries(folder: str) -> None:
 
 
 def _copy(source: str, target: str) -> None:
-    with open(source, "rb") as file:
-        _write(target, file.read())
+    with open(source, "rb", buffering=0) as file:
+        _write(target, file.readall())
 
 
 def _write(path: str, content: bytes) -> None:
-    os.makedirs(os.path.dirname(path), exist_ok=True)
+    if not os.path.isdir(parent := os.path.dirname(path)):
+        os.makedirs(parent, exist_ok=True)
     with open(f"{path}.new", "wb") as file:
         file.write(content)
         os.fchmod(file.fileno(), 0o755)
