@@ -70,6 +70,7 @@ IO_FILES = {
     "backups.stored_secrets",
     "base.local_files",
     "base.progress",
+    "base.run_guard",
     "base.wait",
     "broker.bulk_writes",
     "broker.address",

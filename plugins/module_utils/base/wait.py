@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Polling, waiting and retrying with a timeout. Tests pass these loops a fake clock."""
+"""Polling, waiting and retrying with a timeout. Tests pass these loops a fake clock.
+
+Every pause raises if the run must stop (``run_guard``).
+"""
 
 from __future__ import annotations
 
@@ -11,6 +14,7 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 from .errors import ApiServerFailing, Unreachable
+from .run_guard import sleep
 
 T = t.TypeVar("T")
 
@@ -23,7 +27,7 @@ class Clock:
     """
 
     now: t.Callable[[], float] = time.monotonic
-    pause: t.Callable[[float], None] = time.sleep
+    pause: t.Callable[[float], None] = sleep
 
 
 class WaitDescription(t.NamedTuple):
@@ -84,7 +88,7 @@ def poll_until_timeout(
 
     The caller leaves the loop when its condition is met. Code after the loop handles the timeout.
 
-    :param check: called before each attempt; raises if the run must stop.
+    :param check: called before each attempt; raises to abort the wait.
     """
     deadline = clock.now() + timeout_seconds
     with wait_scope():
@@ -101,7 +105,7 @@ class Waiter:
     """Polls, retries and sleeps with a timeout, and aborts the wait if the operation must stop."""
 
     timeout_seconds: float
-    check: t.Callable[[], None] = lambda: None  # raises when the run must stop, as after a lost Lease
+    check: t.Callable[[], None] = lambda: None  # raises to abort the wait for a cause of the caller's own
     clock: Clock = field(default_factory=Clock)
 
     def poll(self, pause_seconds: float, limit_seconds: float | None = None) -> t.Iterator[None]:
@@ -131,7 +135,7 @@ class Waiter:
 
     @wait_scope()
     def sleep(self, seconds: float, purpose: str = "") -> None:
-        """Sleep for ``seconds``. Call ``check`` once a second, which raises if the operation must stop.
+        """Sleep for ``seconds``. Call ``check`` once a second.
 
         :param purpose: a sentence that explains a long sleep to the user.
         """
@@ -150,10 +154,6 @@ class Waiter:
             extra_check()
 
         return replace(self, check=run_both_checks)
-
-    def without_abort_check(self) -> Waiter:
-        """Return a waiter for cleanup that must finish even after the run was told to stop."""
-        return Waiter(self.timeout_seconds, clock=self.clock)
 
 
 API_UNREACHABLE_MESSAGE = "waiting: unreachable: The API server is not responding."
@@ -190,7 +190,7 @@ def observe_or_sleep_on_outage(
             raise
         log(format_api_outage(error))
 
-    time.sleep(pause_seconds)
+    sleep(pause_seconds)
     return None
 
 

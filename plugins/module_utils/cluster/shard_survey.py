@@ -4,11 +4,11 @@
 
 from __future__ import annotations
 
-import time
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ..base.errors import Forbidden, Unreachable
+from ..base.run_guard import sleep
 from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..server.protocol import MalformedReply
 from ..server.shard_calls import read_shard_offsets, read_shards
@@ -88,7 +88,7 @@ def read_shards_with_offsets(
         if pods[node] and node not in measured.find_nodes_with_up_to_date_copy(shard)
     ]
     if lagging:
-        time.sleep(FOLLOWER_LAG_SECONDS)
+        sleep(FOLLOWER_LAG_SECONDS)
         return read_followers(lagging)
     return measured
 

@@ -23,6 +23,7 @@ from ..base.errors import (
     end_sentence,
 )
 from ..base.reasons import get_hint, get_rule
+from ..base.run_guard import cleaning_up
 from ..base.wait import Waiter, describe_wait, wait_scope
 from ..cluster import names
 from ..engine.pending_pods import (
@@ -140,7 +141,7 @@ class JobRunner:
             if exit_code == 0 and any(self._is_log_lost(task, pod_name, log) for log in logs):
                 exit_code, kill_reason = None, LOG_LOST_REASON
         finally:
-            with contextlib.suppress(PcError):
+            with contextlib.suppress(PcError), cleaning_up():
                 self.kube.delete({**job, "kind": "Job"})
 
         seconds = time.monotonic() - started_at
@@ -209,7 +210,7 @@ class JobRunner:
                 )
             yield status.pod_name
         finally:
-            with contextlib.suppress(PcError):
+            with contextlib.suppress(PcError), cleaning_up():
                 self.kube.delete({**job, "kind": "Job"})
 
     def build_job_failure_error(self, code: str, text: str) -> Refused:

@@ -16,6 +16,7 @@ from dataclasses import dataclass
 
 from ..base.aliases import Log, Object
 from ..base.errors import Forbidden, PcError, Refused, TimedOut, Unreachable, end_sentence
+from ..base.run_guard import cleaning_up
 from ..base.wait import Waiter, describe_wait, wait_scope
 from ..cluster.content import get_leader_log_indexes
 from ..cluster.model import EvaluatedState, Member, Pvc
@@ -141,7 +142,7 @@ class VolumeCopier:
             yield name
             kept_pvc_name = name
         finally:
-            with contextlib.suppress(PcError):  # the next run deletes any leftovers
+            with contextlib.suppress(PcError), cleaning_up():  # the next run deletes any leftovers
                 self.delete_temporary_objects(kept_pvc_name)
 
     def require_node_ready_or_off(self, node_name: str) -> None:
@@ -384,7 +385,6 @@ class VolumeCopier:
         started_at = time.monotonic()
         while True:
             describe_wait(f"PVC {pvc_name} is not bound yet.")
-            self.waiter.check()
             pvc = self.kube.get("PersistentVolumeClaim", pvc_name, self.observer.namespace)
             if pvc is None:
                 raise Refused("claim_missing", f"PVC {pvc_name} was deleted by another user or controller.")

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from ..base.aliases import Log, Object
 from ..base.errors import InvalidObject, PcError, Refused, end_sentence
 from ..base.redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
+from ..base.run_guard import cleaning_up, raise_if_run_must_stop, sleep
 from ..base.wait import Waiter, describe_wait, wait_scope
 from ..cluster import names, views
 from ..cluster.model import Member
@@ -86,7 +87,7 @@ def keep_disk_synced(
                 )
                 stack.enter_context(runner.run_in_background(task, jobs.SYNC_READY_LINE, flush_delay_seconds))
         except PcError as exc:
-            runner.waiter.check()
+            raise_if_run_must_stop()
             runner.log(
                 f"cannot sync the disk before copying the volume; waiting up to {flush_delay_seconds:.0f} s"
                 f" for the kernel to flush the member's data: {exc}"
@@ -226,20 +227,17 @@ class CopyContents(t.NamedTuple):
 
 
 @wait_scope()
-def create_object_when_quota_allows(
-    kube: Kube, obj: Object, timeout_seconds: float, waiter: Waiter
-) -> Object:
+def create_object_when_quota_allows(kube: Kube, obj: Object, timeout_seconds: float) -> Object:
     """Create an object and return it. While a ResourceQuota rejects it, retry until the timeout."""
     deadline = time.monotonic() + timeout_seconds
     while True:
-        waiter.check()
         try:
             return kube.create(obj)
         except PcError as error:
             if not is_quota_error(error) or time.monotonic() >= deadline:
                 raise
         describe_wait(f"A ResourceQuota does not allow the new {obj['kind']} yet.")
-        time.sleep(POLL_SECONDS)
+        sleep(POLL_SECONDS)
 
 
 def read_api_server_peers(kube: Kube, namespace: str, name: str) -> list[Object]:
@@ -299,7 +297,7 @@ class VolumeCopyVerifier:
             self.apply_network_policy()
         except InvalidObject as exc:  # an admission policy
             return f"Cannot apply the NetworkPolicy that isolates the verification pod: {exc}"
-        pod = create_object_when_quota_allows(kube, pod_manifest, QUOTA_WAIT_SECONDS, self.waiter)
+        pod = create_object_when_quota_allows(kube, pod_manifest, QUOTA_WAIT_SECONDS)
         try:
             raft_status = self._wait_for_raft_status(pod_name)
             if isinstance(raft_status, str):
@@ -310,9 +308,10 @@ class VolumeCopyVerifier:
             records = read_member_records(kube, namespace, pod_name, profile, "", session_cutoff)
             return CopyContents(raft_status, records)
         finally:
-            kube.delete({**pod, "kind": "Pod"})
-            if self.waits_for_pod_deletion:
-                self._wait_for_pod_deletion(pod_name)
+            with cleaning_up():
+                kube.delete({**pod, "kind": "Pod"})
+                if self.waits_for_pod_deletion:
+                    self._wait_for_pod_deletion(pod_name)
 
     def apply_network_policy(self, dry_run: bool = False) -> None:
         """Apply the NetworkPolicy that isolates verification pods. Call this before creating such a pod.
@@ -385,7 +384,7 @@ class VolumeCopyVerifier:
     def _wait_for_pod_deletion(self, pod_name: str) -> None:
         """Wait until the pod is gone, which frees its volume."""
         kube = self.observer.kube
-        for _attempt in self.waiter.without_abort_check().poll(POLL_SECONDS):
+        for _attempt in self.waiter.poll(POLL_SECONDS):
             describe_wait(f"Pod {pod_name} has not terminated yet.")
             if kube.get("Pod", pod_name, self.observer.namespace) is None:
                 return

@@ -43,6 +43,10 @@ class Lock(t.Protocol):
         """Whether the operation has the Lease and may write."""
 
     @property
+    def is_overdue(self) -> bool:
+        """Whether the Lease was not renewed in time, and is not known to be lost."""
+
+    @property
     def loss_description(self) -> str:
         """How the operation lost the Lease; empty if the Lease is not lost."""
 
@@ -180,13 +184,18 @@ class ModuleContext:
 
     @cached_property
     def waiter(self) -> Waiter:
-        """The polling helper. It times out after ``step_timeout``, and aborts a wait if the run must stop."""
-        return Waiter(self.params["step_timeout"], self.raise_if_run_must_stop)
+        """The polling helper. It times out after ``step_timeout``."""
+        return Waiter(self.params["step_timeout"])
 
     @property
     def lease_loss_description(self) -> str:
         """Who took the Lease from this run, or how else the run lost it; empty if the Lease is not lost."""
-        return self.lock.loss_description if self.locks else ""
+        return next(filter(None, (lock.loss_description for lock in self.locks.copy())), "")
+
+    @property
+    def is_lease_overdue(self) -> bool:
+        """Whether the run's Lease was not renewed in time, so that another run may have taken it."""
+        return any(lock.is_overdue for lock in self.locks.copy())
 
     def find_reason_to_stop(self) -> Refused | None:
         """Return an error if this run has lost its Lease or the playbook has ended, and otherwise None."""

@@ -15,6 +15,8 @@ import typing as t
 
 from ..base.aliases import Log, Object
 from ..base.errors import Forbidden, PcError
+from ..base.reasons import get_rule
+from ..base.run_guard import cleaning_up
 from ..base.untrusted import try_parse_record
 from ..cluster.model import Health, Observation, Reason
 from ..cluster.names import EVICTIONS_BLOCKED_ANNOTATION, HIBERNATION_ANNOTATION
@@ -57,6 +59,8 @@ def block_evictions_temporarily(
     except Forbidden:
         raise
     except PcError as error:  # after a timeout, the patch may still have arrived
+        if get_rule(error.reason).control_lost:
+            raise
         log(
             f"warning: Members can be evicted during this operation, because PodDisruptionBudget {name}"
             f" could not be updated: {error}"
@@ -66,7 +70,8 @@ def block_evictions_temporarily(
     finally:
         if has_lease():
             try:
-                allow_evictions(kube, namespace, name, None if is_own_block else can_lift_inherited_block)
+                with cleaning_up():
+                    allow_evictions(kube, namespace, name, None if is_own_block else can_lift_inherited_block)
             except PcError as error:
                 log(
                     f"warning: Evictions stay blocked until the next operation, because PodDisruptionBudget"

@@ -9,6 +9,7 @@ import typing as t
 
 from ..base.aliases import Object
 from ..base.errors import PcError
+from ..base.run_guard import cleaning_up
 from ..base.wait import describe_wait
 from ..cluster.names import TRIAL_ROLE
 from ..k8s.client import Kube, ObjectList
@@ -67,6 +68,7 @@ def explain_failure(kube: Kube, pod: Object) -> str:
     )
 
 
+@cleaning_up()
 def delete_pods(kube: Kube, namespace: str, selector: str) -> None:
     """Delete the helper pods with these labels, including those that a killed run has left.
 

@@ -18,6 +18,7 @@ import typing as t
 
 from ..base.aliases import Object
 from ..base.errors import Conflict, PcError, Refused, Unreachable, raise_first
+from ..base.run_guard import cleaning_up, sleep
 from ..cluster import names
 from ..k8s.client import Kube
 from ..records import formats
@@ -83,7 +84,7 @@ def read_boot_clock_seconds() -> float:
 class Lease:
     """A context manager that acquires a cluster's Lease, renews it in a thread, and releases it on exit.
 
-    Check ``is_held`` before every write. It is False in two cases:
+    ``run_guard`` allows no write unless ``is_held``, which is False in two cases:
 
     - Permanently, as soon as a renewal finds that the Lease was taken, released or deleted.
     - Temporarily, after ten seconds without a renewal, until a renewal shows that no other run took it.
@@ -150,6 +151,7 @@ class Lease:
             release_on_error.pop_all()
         return self
 
+    @cleaning_up()
     def __exit__(self, *_failure: object) -> None:
         self._stop_event.set()
         self._renewal_thread.join()
@@ -218,7 +220,7 @@ class Lease:
                     f" or is renewed; the Lease is held by {holder}"
                 )
                 has_logged_wait = True
-            self._stop_event.wait(min(LEASE_POLL_SECONDS, decision.wait_seconds))
+            sleep(min(LEASE_POLL_SECONDS, decision.wait_seconds))
 
     def _set_holder_to_this_run(self, lease: Object | None, request_started_at: float) -> None:
         spec = build_spec_to_acquire_lease(lease, self.holder_identity, time.time())
@@ -241,6 +243,7 @@ class Lease:
 
     # Renewing the Lease
 
+    @cleaning_up()  # a run that must stop needs the Lease until it has cleaned up
     def _renew_until_stopped(self) -> None:
         delay_seconds = RENEW_INTERVAL_SECONDS
         while not self._stop_event.wait(delay_seconds):

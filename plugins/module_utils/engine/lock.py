@@ -9,6 +9,7 @@ import typing as t
 from dataclasses import replace
 
 from ..base.errors import PcError, raise_first
+from ..base.run_guard import cleaning_up
 from ..base.wait import Clock, describe_wait_by_reasons, wait_until_stable
 from ..cluster import evaluation
 from ..cluster.model import Reason
@@ -55,7 +56,10 @@ class ClusterLock:
         self.ctx.locks.append(self)
         return self
 
+    @cleaning_up()
     def __exit__(self, *failure: t.Any) -> None:
+        if self._lease and self.ctx.progress.abandoned:  # no later task will take the Lease over
+            self._lease.is_handed_over = False
         try:
             self._undo.__exit__(*failure)
         finally:
@@ -68,9 +72,16 @@ class ClusterLock:
         return self._lease is not None and self._lease.is_held
 
     @property
+    def is_overdue(self) -> bool:
+        """Whether the Lease was not renewed in time, and is not known to be lost."""
+        lease = self._lease
+        return lease is not None and not lease.is_held and not lease.lost_to
+
+    @property
     def loss_description(self) -> str:
         """How the operation lost the Lease; empty if the Lease is not lost."""
-        return self._lease.lost_to if self._lease else ""
+        lease = self._lease
+        return lease.lost_to if lease else ""
 
     def note_lease_version(self) -> None:
         """Read the Lease, so that this lock can tell later whether another run has held it since."""

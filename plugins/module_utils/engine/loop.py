@@ -20,6 +20,8 @@ from dataclasses import dataclass
 
 from ..base.aliases import Object
 from ..base.errors import ApiServerFailing, Conflict, PcError, Refused, Unauthorized, Unreachable
+from ..base.reasons import get_rule
+from ..base.run_guard import cleaning_up, sleep
 from ..base.timing import STABLE_SECONDS_SPEC, STEP_TIMEOUT_SPEC, STUCK_TIMEOUT_SPEC, Timing
 from ..base.wait import describe_wait_by_reasons, format_api_outage, observe_or_sleep_on_outage, wait_scope
 from ..cluster.model import Reason
@@ -110,7 +112,8 @@ class LoopOperation(Operation, t.Generic[S]):
         try:
             self.start()
             outcome = self.run_loop()
-            self.update_result(outcome)
+            with cleaning_up():
+                self.update_result(outcome)
         except PcError as error:
             self.changed |= bool(error.partial_result.get("changed"))
             for key in self.final_keys:
@@ -142,7 +145,8 @@ class LoopOperation(Operation, t.Generic[S]):
             return loop.run()
         finally:
             self.changed |= loop.write_count > 0
-            self.clean_up()
+            with cleaning_up():
+                self.clean_up()
 
     # One iteration
 
@@ -182,7 +186,7 @@ class LoopOperation(Operation, t.Generic[S]):
     def wait_for_next_iteration(self, iteration: Iteration[S]) -> Iteration[S]:
         """Block until the cluster may have changed, and return the iteration to pass to ``observe``."""
         if not iteration.did_write:
-            time.sleep(self.poll_interval_seconds)
+            sleep(self.poll_interval_seconds)
         return iteration
 
     # After the loop
@@ -191,7 +195,7 @@ class LoopOperation(Operation, t.Generic[S]):
         """Undo temporary changes, whether the loop succeeded or failed."""
 
     def update_result(self, outcome: LoopResult[S]) -> None:
-        """Add what the last state shows to ``result``."""
+        """Add what the last state shows to ``result``. A run that must stop may still store that state."""
 
     def describe_end(self, outcome: LoopResult[S]) -> Ending:
         """Return the final state and summary of a run that completed."""
@@ -229,6 +233,7 @@ class LoopOperation(Operation, t.Generic[S]):
     def follow_up(self, outcome: LoopResult[S]) -> None:
         """Run extra steps after a success, when the receipt is written and the run still has the Lease."""
 
+    @cleaning_up()
     def _write_receipt(self, ending: Ending, started_at: float) -> None:
         """Write the receipt and an Event, if needed. A failed write is a warning, and hides no error."""
         ctx, is_needed = self.ctx, self.needs_receipt(ending)
@@ -303,17 +308,36 @@ class ReconcileLoop(t.Generic[S]):
         :raises PcError: a step failed. The cluster is left as it is, for the next run to continue.
         """
         previous: Iteration[S] | None = None
-        while True:
-            with _describe_wait_action(previous.action if previous else None):
-                state = self._try_observe(previous)
-            if state is None:
-                previous = self.operation.handle_failed_observation(previous) if previous else None
-                continue
-            outcome = self._run_iteration(state)
-            if isinstance(outcome, LoopResult):
-                return outcome
-            previous = outcome
-            self._last_iteration_ended_at = time.monotonic()
+        last_state: S | None = None
+        try:
+            while True:
+                with _describe_wait_action(previous.action if previous else None):
+                    state = self._try_observe(previous)
+                if state is None:
+                    previous = self.operation.handle_failed_observation(previous) if previous else None
+                    continue
+                last_state = state
+                outcome = self._run_iteration(state)
+                if isinstance(outcome, LoopResult):
+                    return outcome
+                previous = outcome
+                self._last_iteration_ended_at = time.monotonic()
+        except PcError as error:
+            if last_state is None or not get_rule(error.reason).control_lost:
+                raise
+            return self._stop_after_interruption(error, last_state, previous)
+
+    def _stop_after_interruption(
+        self, error: PcError, state: S, previous: Iteration[S] | None
+    ) -> LoopResult[S]:
+        """End a run whose wait or write was interrupted as if its next decision had noticed the cause."""
+        self.write_count += bool(error.partial_result.get("changed"))
+        with contextlib.suppress(PcError):
+            state = self.operation.observe(previous)
+        cause = self.ctx.find_reason_to_stop() or error
+        hold = Hold.from_reasons(Reason(cause.reason, str(cause)))
+        self.operation.report_progress(state, hold)
+        return LoopResult(hold, state, self.write_count, self.rollback_cause)
 
     def _run_iteration(self, state: S) -> Iteration[S] | LoopResult[S]:
         """Decide and act once. Return a LoopResult if the loop must end, and an Iteration otherwise."""

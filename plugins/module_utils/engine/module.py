@@ -15,6 +15,7 @@ from ..base.aliases import PROGRESS_FILE_VARIABLE, Options
 from ..base.errors import BadInput, PcError, Refused, raise_first
 from ..base.reasons import get_hint
 from ..base.redact import Redactor, redact_url, sanitize_line, sanitize_result
+from ..base.run_guard import guard_run
 from ..base.spelling.sizes import check_sizes
 from ..k8s import kubectl_commands
 from ..k8s.login import auth, credentials
@@ -212,7 +213,7 @@ def run(
         params = {**module.params, **contents, "progress_file": progress_file}
         list_needs = needs or (None if is_read_only else for_operation)
         ctx = ModuleContext(params, module.check_mode, is_read_only, list_needs(params) if list_needs else ())
-        with remind_while_silent(ctx):
+        with guard_run(ctx), remind_while_silent(ctx):
             result = work(ctx)
         return {**result, "warnings": [*result.get("warnings", ()), *ctx.warnings]}
 

@@ -9,6 +9,7 @@ import typing as t
 
 from ..base.aliases import Object, ReadOnlyDict
 from ..base.errors import BadInput, PcError, Refused
+from ..base.run_guard import cleaning_up, raise_if_run_must_stop
 from .context import ModuleContext
 from .lock import (
     SETTLE_SECONDS,
@@ -106,10 +107,12 @@ def run_operation(operation: Operation) -> Object:
             if operation.changed:
                 error.partial_result["changed"] = True
             if not ctx.check_mode:
-                operation.record(error.partial_result, error)
+                with cleaning_up():
+                    operation.record(error.partial_result, error)
             raise
         if not ctx.check_mode:
-            operation.record(result, None)
+            with cleaning_up():
+                operation.record(result, None)
         return result
 
 
@@ -134,6 +137,7 @@ def _plan_check_and_act(operation: Operation, lock: ClusterLock) -> Object:
             lift_inherited_block(ctx, SETTLE_SECONDS)
         return operation.build_preview(plan)
 
+    raise_if_run_must_stop()  # the checks may have taken minutes
     if operation.uses_lease:
         lock.protect_members(operation.blocks_evictions, operation.stops_members)
     result = operation.act()
@@ -148,7 +152,8 @@ def _plan_and_take_lease(operation: Operation, lock: ClusterLock) -> Plan:
     plan is as good as one made under the Lease. Otherwise the operation plans again, under the Lease.
     """
     if operation.inherited_lease:  # this run must release that Lease, whatever its plan is
-        lock.acquire(operation.inherited_lease)
+        with cleaning_up():
+            lock.acquire(operation.inherited_lease)
         return operation.plan()
 
     def plan_again() -> Plan:

@@ -20,6 +20,7 @@ import typing as t
 
 from ..base.aliases import Log, Object
 from ..base.errors import Forbidden, PcError
+from ..base.run_guard import cleaning_up
 from ..cluster import member_addresses, views
 from ..cluster.findings import list_client_stall_warnings
 from ..cluster.model import Observation
@@ -66,6 +67,7 @@ def _read_statefulset_with_member_services(ctx: ModuleContext) -> Object | None:
     )
 
 
+@cleaning_up()  # it only completes a stop that has begun
 def _watch_pods(kube: Kube, statefulset: Object, stopped: threading.Event, log: Log) -> None:
     namespace = statefulset["metadata"]["namespace"]
     with contextlib.closing(kube):

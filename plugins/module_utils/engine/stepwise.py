@@ -5,13 +5,13 @@
 from __future__ import annotations
 
 import abc
-import time
 import typing as t
 from dataclasses import replace
 
 from ..base.aliases import Object
 from ..base.errors import Refused, Unreachable, raise_first
 from ..base.reasons import get_rule
+from ..base.run_guard import sleep
 from ..base.timing import read_timing_options
 from ..base.wait import describe_wait_by_reasons, poll_until_timeout
 from ..cluster import content, history, members, views
@@ -216,7 +216,7 @@ class StepwiseOperation(LoopOperation[StepState]):
             and state.health.groups
             and not state.stability.write_rate.entries_per_second
         ):
-            time.sleep(content.MIN_RATE_SAMPLE_SECONDS)
+            sleep(content.MIN_RATE_SAMPLE_SECONDS)
             state = self._observe_once(state.stability)
         self._initial_write_rate = state.stability.write_rate
         return state

@@ -16,6 +16,7 @@ from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor
 from concurrent.futures import wait as wait_for_futures
 
 from ..base.errors import Forbidden, PcError, Unauthorized, Unreachable, end_sentence
+from ..base.run_guard import sleep
 from ..base.untrusted import parse_non_negative_int
 from ..base.wait import describe_wait, wait_scope
 from ..cluster.model import Reason
@@ -213,7 +214,7 @@ class WriteProbe:
                     break
                 except (PcError, MalformedReply) as error:
                     read_error = str(error)
-            time.sleep(self._interval_seconds)
+            sleep(self._interval_seconds)
 
         if stored_numbers is None:
             message = (

@@ -25,6 +25,7 @@ from ..base.errors import (
     Unreachable,
     end_sentence,
 )
+from ..base.run_guard import require_right_to_write, sleep
 from ..base.untrusted import parse_json
 from .http import rest
 from .http.pod_request import PodRequest
@@ -329,6 +330,7 @@ class Kube:
 
         :param name: watch only this object. Set it when ``since_version`` is that object's own
             resourceVersion, because other objects may already be newer.
+        :raises Refused: the run must stop.
         """
         query = {"watch": "1", "resourceVersion": since_version, "timeoutSeconds": "60"}
         if name:
@@ -342,8 +344,8 @@ class Kube:
             saw_change = response.status == 200 and response.body not in (b"", WATCH_ERROR_PREFIX)
         except ConnectionLost:
             saw_change = False  # a timeout only means that nothing changed
-        if not saw_change:  # avoid a busy loop when the watch fails at once, as when it is forbidden
-            time.sleep(max(0.0, next_poll_at - time.monotonic()))
+        # The pause avoids a busy loop when the watch fails at once, as when it is forbidden.
+        sleep(0.0 if saw_change else next_poll_at - time.monotonic())
 
     # Writing
 
@@ -529,6 +531,9 @@ class Kube:
         content_type: str = "application/json",
         missing_ok: bool = False,
     ) -> dict[str, t.Any] | None:
+        is_read = method == "GET" or path.endswith("reviews")
+        if not (is_read or "dryRun=" in path or (method == "DELETE" and "dryRun" in (body or {}))):
+            require_right_to_write()
         data = None if body is None else rest.encode_request_body(body)
         headers = {"Accept": "application/json", "Accept-Encoding": "gzip", "Content-Type": content_type}
         try:
@@ -538,7 +543,7 @@ class Kube:
                 path,
                 data,
                 headers,
-                is_idempotent=method == "GET" or path.endswith("reviews"),
+                is_idempotent=is_read,
                 max_bytes=MAX_RESPONSE_BYTES,
                 timeout_seconds=timeout_seconds,
             )

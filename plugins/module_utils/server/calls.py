@@ -15,6 +15,7 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 
 from ..base.errors import Forbidden, PcError, Refused, Unreachable, end_sentence
+from ..base.run_guard import require_right_to_write
 from ..base.wait import describe_wait, poll_until_timeout
 from ..k8s.client import Kube
 from ..k8s.http.connections import MAX_POOL_CONNECTIONS
@@ -98,6 +99,7 @@ def request_membership_change(
 
     :raises Unreachable: the leader does not answer.
     """
+    require_right_to_write()
     port = profile.grpc_port
     reply = kube.proxy(
         namespace,
@@ -188,6 +190,7 @@ class KeyValueClient:
         last_error = "There is no member pod to send the write to."
         for _attempt in poll_until_timeout(self.write_timeout_seconds, WRITE_RETRY_INTERVAL_SECONDS):
             for pod in pods:
+                require_right_to_write()
                 try:
                     result = protocol.parse_write_reply(*self._send_request(pod, path, body, retry=False))
                 except PcError as exc:

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 
 from ..base.errors import Refused, Unreachable, end_sentence
 from ..base.redact import Redactor
+from ..base.run_guard import cleaning_up
 from ..k8s.client import Kube
 from . import engine_role, mqtt_records, shards
 from .calls import LONG_LIST_TIMEOUT_SECONDS, KeyValueClient
@@ -71,6 +72,12 @@ class MqttClient:
         """Create or replace a user. The server has no call that changes a password."""
         if exists:
             self.delete_user(user.name)
+            with cleaning_up():  # a killed run must not leave the user deleted
+                self._create_user(user)
+        else:
+            self._create_user(user)
+
+    def _create_user(self, user: User) -> None:
         record = mqtt_records.encode_user(user, user.created_at or int(self.kube.now()))
         try:
             self.write(build_request("CreateUser", TENANT, user.name, record))

@@ -13,6 +13,7 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ...base.errors import Refused, Unreachable
+from ...base.run_guard import raise_if_run_must_stop
 from ...base.wait import describe_wait
 from ...cluster.broker_names import BROKER_ID, get_pod_name
 from ...engine.context import ModuleContext
@@ -52,7 +53,7 @@ def plan_rewinds(ctx: ModuleContext, members: Members, pod_by_id: t.Mapping[int,
     """
     for _attempt in ctx.waiter.poll(1.0, RETRY_SECONDS):
         try:
-            return [each.write for each in _find_past_end(members, pod_by_id, ctx.waiter.check)]
+            return [each.write for each in _find_past_end(members, pod_by_id)]
         except (Refused, Unreachable, MalformedReply) as error:
             text = f"Cannot check the consumer offsets. {error}"
             describe_wait(text)
@@ -68,20 +69,18 @@ def sample_topics_past_end(
     :raises PcError: a read has failed.
     """
     pod_by_id = {BROKER_ID: get_pod_name(broker_name)}
-    found = _find_past_end(members, pod_by_id, lambda: None, is_sample=True, listed=listed)
+    found = _find_past_end(members, pod_by_id, is_sample=True, listed=listed)
     return sorted({each.topic for each in found})
 
 
 def _find_past_end(
     members: Members,
     pod_by_id: t.Mapping[int, str],
-    check: t.Callable[[], None],
     is_sample: bool = False,
     listed: t.Sequence[Shard] | None = None,
 ) -> list[Rewind]:
     """Read the offsets, and then the ends. In the other order, a subscriber could pass an end meanwhile.
 
-    :param check: raises if the run must stop.
     :param is_sample: the broker is serving, and only a few offsets are read.
     """
     mqtt = members.mqtt
@@ -95,12 +94,12 @@ def _find_past_end(
     timeout_seconds = None if is_sample else LONG_LIST_TIMEOUT_SECONDS
 
     def read_offsets(group: Group) -> list[tuple[Group, Offset]]:
-        check()
+        raise_if_run_must_stop()  # thousands of reads can take minutes
         offsets = mqtt.read_list(group.build_read_request(), consumer_offsets.decode_offset, timeout_seconds)
         return [(group, offset) for offset in offsets if offset.shard in shards and offset.position]
 
     def read_end(name: str) -> int:
-        check()
+        raise_if_run_must_stop()
         shard = shards[name]
         if stored := read_shard_offsets(
             mqtt.kube, mqtt.namespace, pod_by_id[shard.leader], mqtt.profile, shard, timeout_seconds

@@ -14,6 +14,7 @@ import typing as t
 
 from ...base.aliases import Object
 from ...base.errors import PcError, Refused
+from ...base.reasons import get_rule
 from ...cluster.broker_names import BROKER_ID
 from ...cluster.managed_broker import find_managed_broker
 from ...cluster.model import Reason
@@ -74,7 +75,6 @@ def reserve_for_new_broker(ctx: ModuleContext, members: Members) -> None:
     with _warn_on_error(ctx):
         if not members.mqtt.list_brokers():
             _write(ctx, members, _build_placeholders(_read_plans(members.mqtt)))
-    ctx.waiter.check()
 
 
 def repair(ctx: ModuleContext, members: Members) -> None:
@@ -82,7 +82,6 @@ def repair(ctx: ModuleContext, members: Members) -> None:
     with _warn_on_error(ctx):
         if not any(_repair_once(ctx, members) for _round in range(MAX_ROUNDS)):
             raise Refused("share_groups_at_risk", "RobustMQ keeps assigning them to members.")
-    ctx.waiter.check()
 
 
 def repair_after_membership_change(ctx: ModuleContext, result: Object) -> Object:
@@ -148,6 +147,8 @@ def _warn_on_error(ctx: ModuleContext) -> t.Iterator[None]:
     try:
         yield
     except PcError as error:
+        if get_rule(error.reason).control_lost:
+            raise
         ctx.warnings.append(
             f"share_groups_at_risk: Cannot assign shared subscriptions to the broker. {error}"
         )

@@ -4,10 +4,10 @@
 
 from __future__ import annotations
 
-import time
 import typing as t
 
 from ...base.errors import Refused, TimedOut
+from ...base.run_guard import sleep
 from ...base.wait import Waiter, describe_wait
 from ...server import mqtt_records
 from ...server.mqtt_calls import MqttClient
@@ -43,7 +43,7 @@ def list_unusable_topics(mqtt: MqttClient, shards: t.Iterable[Shard]) -> list[st
     suspects, now = _find_topics_without_shard(_list_topics(mqtt, reads_shards=True), shards), mqtt.kube.now()
     suspects = {topic for topic in suspects if abs(now - topic.created_at) >= CREATION_SECONDS}
     if suspects:  # a new topic looks old if its creator's clock is wrong
-        time.sleep(CONFIRMATION_SECONDS)
+        sleep(CONFIRMATION_SECONDS)
         suspects = _find_topics_without_shard(suspects, list_shards(mqtt))
     if suspects:  # a topic may have been deleted meanwhile
         suspects &= set(_list_topics(mqtt, reads_shards=True))

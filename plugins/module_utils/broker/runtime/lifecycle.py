@@ -15,6 +15,7 @@ import typing as t
 
 from ...base.aliases import Object
 from ...base.errors import PcError, Refused, end_sentence, raise_first
+from ...base.run_guard import cleaning_up, raise_if_run_must_stop
 from ...base.wait import Waiter
 from ...cluster import broker_names, sizing, views
 from ...cluster.broker_names import BROKER_ID, CONTAINER, OFFSETS_ANNOTATION, RESTART_ANNOTATION
@@ -237,7 +238,7 @@ def scale_up_on_error(ctx: ModuleContext, members: Members, prepared: PreparedSt
     try:
         yield
     except PcError:
-        with contextlib.suppress(PcError):
+        with contextlib.suppress(PcError), cleaning_up():
             broker = read_broker(ctx.kube, ctx.namespace, prepared.name) if ctx.has_lease else None
             if broker and (not broker.statefulset["spec"]["replicas"] or pod.has_closed_ports(broker)):
                 pod.scale_up(ctx, broker, pod.build_template(ctx, members, broker))
@@ -302,7 +303,7 @@ def _rewind_to_own_volume(ctx: ModuleContext, members: Members, broker: Broker) 
         try:
             rewinds = plan_rewinds(ctx, members, {BROKER_ID: broker_names.get_pod_name(broker.name)})
         except Refused as error:  # the broker's NetworkPolicy leaves only a port-forward
-            ctx.waiter.check()
+            raise_if_run_must_stop()
             ctx.warnings.append(
                 "unknown_fact: Persistent MQTT sessions may skip new messages."
                 f" {end_sentence(str(error))} Run the status playbook, which also checks the offsets."
@@ -314,7 +315,6 @@ def _rewind_to_own_volume(ctx: ModuleContext, members: Members, broker: Broker) 
 
 def _rewind(ctx: ModuleContext, members: Members, writes: list[GrpcCall]) -> None:
     for write in writes:
-        ctx.waiter.check()
         members.mqtt.write(write)
     if writes:
         ctx.log(f"moved {len(writes)} consumer offset(s) back to the last stored message")
@@ -325,7 +325,6 @@ def _announce_subscriptions(ctx: ModuleContext, members: Members, broker: Broker
     started_at = datetime.datetime.fromisoformat(views.parse_pod(broker.pod or {}, CONTAINER).started_at)
     count = 0
     for subscription in members.mqtt.list_subscriptions():
-        ctx.waiter.check()
         if subscription.created_at <= started_at.timestamp():
             count += members.mqtt.announce(subscription)
     if count:

@@ -10,9 +10,9 @@ withdrawn once the broker has shown that it rejects the credentials, and that no
 from __future__ import annotations
 
 import contextlib
-import time
 import typing as t
 
+from ...base.run_guard import sleep
 from ...base.wait import describe_wait
 from ...cluster.broker_names import RESTART_ANNOTATION
 from ...cluster.managed_broker import Broker, find_managed_broker, patch_statefulset, request_restart
@@ -67,7 +67,7 @@ def _wait_for_cache(ctx: ModuleContext, members: Members, broker: Broker, names:
         except NoAnswer as error:
             return str(error)
         if all(cached.get(name) == stored.get(name) for name in names):
-            time.sleep(LOGIN_SECONDS)
+            sleep(LOGIN_SECONDS)
             return ""
         describe_wait("The broker still accepts the old credentials.")
     return "the broker still accepts the old credentials"

@@ -157,7 +157,7 @@ class ImageTrial:
         """Yield a test cluster without servers, and delete its pods afterwards."""
         ctx = self.ctx
         self.ctx.log(f"trial of image {self.image}: {purpose}")
-        waiter = Waiter(self._timeout_seconds, self.ctx.raise_if_run_must_stop)
+        waiter = Waiter(self._timeout_seconds)
         try:
             yield Servers(ctx.kube, self.facts.profile, self.statefulset, waiter)
         finally:

@@ -19,6 +19,7 @@ from dataclasses import dataclass, replace
 from ...base.aliases import Object
 from ...base.errors import InvalidObject, PcError, Refused, end_sentence
 from ...base.reasons import get_rule
+from ...base.run_guard import cleaning_up
 from ...base.timing import STEP_TIMEOUT_SECONDS, STUCK_TIMEOUT_SECONDS
 from ...base.wait import StuckDetector, Waiter, describe_wait
 from ...cluster import names, views
@@ -195,6 +196,7 @@ class _Test:
         cleanup.callback(self._delete, created)
         return created
 
+    @cleaning_up()
     def _delete(self, obj: Object) -> None:
         with contextlib.suppress(PcError):  # the pods have a deadline, and the next test deletes them
             self.ctx.kube.delete(obj, force=True)

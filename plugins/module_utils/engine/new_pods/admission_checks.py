@@ -14,6 +14,7 @@ import typing as t
 
 from ...base.aliases import Object
 from ...base.errors import Conflict, Forbidden, InvalidObject, PcError, end_sentence
+from ...base.run_guard import cleaning_up
 from ...base.wait import poll_until_timeout
 from ...cluster.volumes import member_pvcs
 from ...k8s.client import Kube
@@ -81,6 +82,7 @@ def create_namespace_and_dry_run_objects(
     return [change for change in changes if "namespace" not in change.desired["metadata"]] + checked_changes
 
 
+@cleaning_up()
 def _delete_namespace_if_unused(kube: Kube, namespace: Object, error: PcError) -> None:
     """Delete a namespace that this run created, unless another deployment has started to use it.
 

@@ -124,7 +124,7 @@ class FitCheck:
         """Return the scheduler's objection; empty if the placeholder got a node, which it then keeps."""
         ctx = self._ctx
         pod, started_at, cause = self._create_pod(placeholder), time.monotonic(), ""
-        attempts = Waiter(NODE_SCALE_UP_TIMEOUT_SECONDS, ctx.raise_if_run_must_stop).poll(POLL_SECONDS)
+        attempts = Waiter(NODE_SCALE_UP_TIMEOUT_SECONDS).poll(POLL_SECONDS)
         for found in helper_pods.poll_pods(ctx.kube, ctx.namespace, attempts, pod["metadata"]["name"]):
             describe_wait(f"No node has capacity for the new pod {placeholder.pod_names[0]} yet. {cause}")
             pod = found[0] if found else pod

@@ -9,6 +9,7 @@ import typing as t
 from dataclasses import replace
 
 from ...base.errors import Conflict, call_or_return_failure
+from ...base.run_guard import sleep
 from ...base.wait import describe_wait, wait_scope
 from ...cluster import evaluation, names, pvc_findings, shard_loss
 from ...cluster.model import Observation, Reason, StatefulSetView
@@ -67,7 +68,7 @@ def record_pvcs_on_statefulset(
             "The members have not caught up with the raft leader yet. Once they have, the playbook records"
             " their PVCs on the StatefulSet, so that later health checks notice if a PVC is replaced."
         )
-        time.sleep(RETRY_INTERVAL_SECONDS)
+        sleep(RETRY_INTERVAL_SECONDS)
 
 
 def _try_to_record_pvcs_once(

@@ -168,7 +168,6 @@ class VolumeSnapshotClient:
         start = content_checked_at = time.monotonic()
         content_error = logged_line = ""
         while True:
-            self.waiter.check()
             snapshot = self.require_snapshot(name)
             status = snapshot.get("status", {})
             content_name = status.get("boundVolumeSnapshotContentName", "")

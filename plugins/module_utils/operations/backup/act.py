@@ -20,6 +20,7 @@ from ...backups.store import BackupStore
 from ...base.aliases import Object
 from ...base.errors import PcError, Refused
 from ...base.redact import sanitize_line
+from ...base.run_guard import cleaning_up
 from ...cluster.model import Member, Reason
 from ...cluster.observe import COMPARE_FULL
 from ...copies.job_runner import JobRunner
@@ -123,7 +124,6 @@ def create_backup(
     if stored_secrets.TLS not in stored_secrets.list_stored_kinds(manifest):
         backup_run.warnings += certificate.list_warnings()
     signed_manifest = sign_manifest(manifest, signing_keys[0])
-    backup_run.waiter.check()
     if method.STORES_SEPARATE_COPY:  # the method's Jobs read the manifest from this ConfigMap
         backup_run.waiter.retry(lambda: store.write_manifest(signed_manifest, finished=False))
     with ThreadPoolExecutor(1) as pool:
@@ -353,7 +353,8 @@ def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_
     finally:
         backup_run.delete_temporary_objects()
         if repository := backup_run.runner.mover.parse_pvc_repository():  # a Job has now bound the PVC
-            retention = retain_repositories(ctx.kube, ctx.namespace, repository[:1], dry_run=False)
+            with cleaning_up():
+                retention = retain_repositories(ctx.kube, ctx.namespace, repository[:1], dry_run=False)
             backup_run.warnings += retention.warnings
 
     warnings = [*gaps.list_message_loss_warnings(manifest), *warn_about_snapshots_on_nodes(manifest)]

@@ -15,6 +15,8 @@ from dataclasses import dataclass, field
 
 from ...base.aliases import Object
 from ...base.errors import Conflict, PcError, Refused, TimedOut, Unreachable, end_sentence
+from ...base.reasons import get_rule
+from ...base.run_guard import cleaning_up, sleep
 from ...base.untrusted import parse_non_negative_int
 from ...base.wait import Waiter, describe_wait, wait_scope
 from ...cluster.content import (
@@ -158,6 +160,8 @@ def block_evictions_until_healthy(ctx: ModuleContext, raft_monitor: RaftMonitor)
         try:
             yield
         except PcError as error:
+            if get_rule(error.reason).control_lost:
+                raise
             try:
                 raft_monitor.wait_until_healthy()
             except Refused as damage:
@@ -222,6 +226,7 @@ class ColdBackupScaler:
         raise TimedOut(text, "Check the pod's node. The next backup run restarts the stopped member.")
 
     @wait_scope()
+    @cleaning_up()
     def restart_stopped_member(self) -> bool:
         """Scale the StatefulSet back up after a cold copy, and return whether the replica count was changed.
 
@@ -230,9 +235,7 @@ class ColdBackupScaler:
         """
         deadline = time.monotonic() + self.waiter.timeout_seconds
         while True:
-            statefulset = self.waiter.without_abort_check().retry(
-                lambda: require_statefulset(self.kube, self.namespace, self.name)
-            )
+            statefulset = self.waiter.retry(lambda: require_statefulset(self.kube, self.namespace, self.name))
             metadata = statefulset["metadata"]
             annotation = metadata.get("annotations", {}).get(COLD_REPLICAS_ANNOTATION)
             if annotation is None:
@@ -254,7 +257,7 @@ class ColdBackupScaler:
                 if time.monotonic() > deadline:
                     raise
                 describe_wait(f"StatefulSet {self.name} could not be scaled back up yet.")
-                time.sleep(POLL_SECONDS)
+                sleep(POLL_SECONDS)
                 continue
             if should_scale_up:
                 self.log(f"scaled StatefulSet {self.name} back to {replicas} replicas after the cold copy")

@@ -131,7 +131,6 @@ class PasswordRotation(Operation):
 
     def _record(self, change: Change) -> None:
         ctx, name = self.ctx, self._secret_name
-        ctx.raise_if_run_must_stop()
         patch = build_secret_patch(self._secret, change)
         try:
             self._secret = ctx.kube.merge_patch("Secret", ctx.namespace, name, patch)

@@ -7,12 +7,12 @@ The member must be a raft voter that has applied everything that was committed w
 
 from __future__ import annotations
 
-import time
 import typing as t
 from dataclasses import dataclass
 
 from ...base.errors import TimedOut, end_sentence
 from ...base.reasons import get_rule
+from ...base.run_guard import sleep
 from ...base.wait import Waiter, describe_wait, describe_wait_by_reasons
 from ...cluster import evaluation
 from ...cluster.model import Health, Member, Observation, Reason
@@ -185,7 +185,7 @@ class MissingRecordChecker:
                 break
             self.expected_records = expected = still_present
             missing_count = count_missing_records(expected, copy_records)
-            time.sleep(POLL_SECONDS)
+            sleep(POLL_SECONDS)
         return missing_count
 
     def _drop_deleted_records(self, expected: RecordLists, source: Member) -> RecordLists | None:

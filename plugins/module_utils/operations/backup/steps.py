@@ -16,6 +16,7 @@ from ...backups.methods import METHODS, BackupMethod
 from ...backups.store import BackupStore
 from ...base.aliases import Object
 from ...base.errors import PcError, Refused, end_sentence, raise_first
+from ...base.run_guard import cleaning_up
 from ...base.untrusted import read_record
 from ...base.version import COLLECTION_VERSION
 from ...base.wait import Waiter
@@ -248,11 +249,10 @@ class BackupRun:
             replace(source_pvc, size=max(source_pvc.size, str(min_bytes), key=parse_quantity))
         )
         pvc = build_pvc(self.ref.namespace, name, self.ref.labels, settings, snapshot)
-        verification.create_object_when_quota_allows(
-            self.kube, pvc, verification.QUOTA_WAIT_SECONDS, self.waiter
-        )
+        verification.create_object_when_quota_allows(self.kube, pvc, verification.QUOTA_WAIT_SECONDS)
         return name
 
+    @cleaning_up()
     def delete_temporary_pvc(self, name: str) -> None:
         """Delete a temporary PVC and its volume, if the PVC exists."""
         pvc = self.kube.get("PersistentVolumeClaim", name, self.ref.namespace)
@@ -346,6 +346,7 @@ class BackupRun:
             + ("" if self.options.difference else checked)
         )
 
+    @cleaning_up()
     def delete_temporary_objects(self) -> None:
         """Delete the objects that this run created, except those that store the backup. Ignore errors."""
         with contextlib.suppress(PcError):

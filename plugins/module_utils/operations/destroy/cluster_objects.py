@@ -10,7 +10,6 @@ from __future__ import annotations
 import contextlib
 import functools
 import re
-import time
 import typing as t
 from dataclasses import dataclass, field, replace
 
@@ -24,6 +23,7 @@ from ...base.errors import (
     raise_first,
     retry_on_conflict,
 )
+from ...base.run_guard import sleep
 from ...base.wait import Clock, Waiter, describe_wait, wait_until_stable
 from ...cluster import broker_names, members, names
 from ...cluster.names import DEFAULT_PVC_TEMPLATE
@@ -387,7 +387,7 @@ def wait_for_pvc_deletion(
 
     # Poll, because an account that may list PVCs is not always allowed to watch them.
     return _wait_until_no_objects_remain(
-        list_remaining, timeout_seconds, lambda seconds: time.sleep(min(seconds, PVC_POLL_SECONDS))
+        list_remaining, timeout_seconds, lambda seconds: sleep(min(seconds, PVC_POLL_SECONDS))
     )
 
 

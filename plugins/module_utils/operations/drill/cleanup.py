@@ -14,6 +14,7 @@ import typing as t
 
 from ...base.aliases import Object
 from ...base.errors import Conflict, Refused, TimedOut
+from ...base.run_guard import sleep
 from ...base.wait import describe_wait, wait_scope
 from ...k8s.client import Kube
 from ...k8s.storage.pvc_deletion import delete_pvc_and_unused_volume
@@ -161,7 +162,7 @@ def delete_leftover_objects(kube: Kube, scope: DrillObjectFilter, timeout_second
                 " The next drill (restore test) deletes any objects that are left.",
             )
         describe_wait(f"These objects are still being deleted: {', '.join(_format_object_names(remaining))}.")
-        time.sleep(POLL_INTERVAL_SECONDS)
+        sleep(POLL_INTERVAL_SECONDS)
         remaining = find_leftover_objects(kube, scope)
         remaining += _find_orphaned_volumes(kube, volumes, _format_object_names(remaining))
     return _format_object_names(leftovers)

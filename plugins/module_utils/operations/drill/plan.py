@@ -14,6 +14,7 @@ import time
 from ...backups.manifests import StoredBackup
 from ...base.aliases import Object
 from ...base.errors import BadInput, Refused
+from ...base.run_guard import cleaning_up
 from ...cluster.names import find_data_pvc_template
 from ...cluster.volumes.model import parse_storage_class
 from ...copies.isolation import lower_cpu_requests
@@ -160,8 +161,9 @@ def run_restore_test(
             "%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + ctx.kube.clock_offset_seconds())
         )
     except BaseException:
-        with contextlib.suppress(Exception):
+        with contextlib.suppress(Exception), cleaning_up():
             cleanup.delete_leftover_objects(ctx.kube, scope, params["step_timeout"])
         raise
-    cleanup.delete_leftover_objects(ctx.kube, scope, params["step_timeout"])
+    with cleaning_up():
+        cleanup.delete_leftover_objects(ctx.kube, scope, params["step_timeout"])
     return {"proven": passed_at, "cleaned": deleted_leftovers, **details}

@@ -9,6 +9,7 @@ import typing as t
 from ...backups import manifests
 from ...base.aliases import Object
 from ...base.errors import InvalidObject, Refused, end_sentence
+from ...base.run_guard import raise_if_run_must_stop
 from ...cluster import views
 from ...cluster.broker_names import BROKER_ID, BrokerSettings
 from ...copies.trial import samples
@@ -94,7 +95,7 @@ def _upgrade(
             samples.check_records(servers, sample)
             samples.check_messages(servers, sample)
     except (CheckFailed, Refused) as error:
-        tester.waiter.check()
+        raise_if_run_must_stop()
         text = f"The backup can be restored, but its upgrade to image {image} failed: {error}"
         raise Refused(
             "drill_failed", end_sentence(text), "Do not upgrade the cluster to this image."

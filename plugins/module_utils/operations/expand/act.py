@@ -105,7 +105,6 @@ def finish_statefulset_recreation(kube: Kube, namespace: str, name: str, log: Lo
     old_uid, desired, managers = plan.parse_recreation_configmap(configmap)
     statefulset = _wait_for_statefulset_deletion(kube, namespace, name, old_uid, waiter)
     was_missing = statefulset is None
-    waiter.check()
     if statefulset is None:
         mismatch = _find_mismatch_with_running_cluster(kube, desired)
         if mismatch:

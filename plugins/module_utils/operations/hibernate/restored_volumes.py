@@ -11,6 +11,7 @@ import typing as t
 
 from ...base.aliases import Object
 from ...base.errors import Refused, TimedOut, end_sentence
+from ...base.run_guard import cleaning_up
 from ...base.wait import describe_wait
 from ...cluster import names
 from ...copies.verification import CopyContents, VolumeCopyVerifier
@@ -48,7 +49,8 @@ def check_restored_volumes(ctx: ModuleContext, state: StepState, ordinals: t.Ite
                     )
             ctx.log(f"{state.get_pod_name(ordinal)}  the restored volume has every raft entry")
     finally:
-        _delete_temporary_objects(ctx)
+        with cleaning_up():
+            _delete_temporary_objects(ctx)
 
 
 def _inspect_volume(ctx: ModuleContext, state: StepState, ordinal: int) -> CopyContents:

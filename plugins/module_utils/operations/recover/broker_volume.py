@@ -169,11 +169,9 @@ class _Repair:
             self._patch_volume(rebind.old_volume, {"metadata": {"annotations": annotations}})
             forget_last_restore(ctx)
         if self._pvc:
-            ctx.waiter.check()
             pvc_writes.delete_pvc(ctx.kube, self._pvc)
             terminating.wait_for_deletions(ctx, [self._pvc])
         if rebind.new_volume:
-            ctx.waiter.check()
             reserve_kept_volume(ctx, rebind.new_volume, self.pvc_name)
             ctx.kube.create(plan_pvc_for_volume(ctx, self.name, rebind.new_volume))
 

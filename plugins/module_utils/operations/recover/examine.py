@@ -184,7 +184,6 @@ class SurvivingVolumeInspector:
         manifest = file_lists.shorten_file_lists(manifest, self.state.profile.identity_files)
         backup.signing_keys = backup.signing_keys or backup.store.create_signing_key()
         signed = sign_manifest(manifest, backup.signing_keys[0])
-        backup.waiter.check()
         backup.method.store_manifest(backup.runner, backup.ref, manifest, signed)
         backup.store.write_manifest(signed, finished=True)
         return backup.id

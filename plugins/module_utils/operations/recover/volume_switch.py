@@ -164,11 +164,9 @@ class VolumeSwitch(Operation):
         self._mark_old_volumes()
         forget_last_restore(ctx)
         for pvc in self._list_old_pvcs():
-            self.ctx.waiter.check()
             pvc_writes.delete_pvc(kube, pvc)
         terminating.wait_for_deletions(ctx, self._list_old_pvcs())
         for pvc_name, volume in self._pending.items():
-            self.ctx.waiter.check()
             reserve_kept_volume(ctx, volume.name, pvc_name)
             if self._broker and pvc_name not in self._members:
                 kube.create(plan_pvc_for_volume(ctx, self._broker.name, volume.name))

@@ -4,12 +4,12 @@
 
 from __future__ import annotations
 
-import time
 import typing as t
 from dataclasses import replace
 
 from ...base.aliases import Object
 from ...base.errors import Refused, call_or_return_failure, raise_first, report_changed_on_error
+from ...base.run_guard import sleep
 from ...cluster import evaluation, names, shard_loss
 from ...cluster.content import MIN_RATE_SAMPLE_SECONDS, WriteRate
 from ...cluster.members import find_member, is_pod_ready_at_ordinal
@@ -150,7 +150,7 @@ class VolumeReplacement(LoopOperation[ReplaceState]):
             and seed.wait_for_write_rate_measurement(state)
             and not checks.is_replacement_finished(state, options)
         ):
-            time.sleep(MIN_RATE_SAMPLE_SECONDS)
+            sleep(MIN_RATE_SAMPLE_SECONDS)
             state = self._observe_once(state.history)
             self._write_rate = state.history.stability.write_rate
         return state

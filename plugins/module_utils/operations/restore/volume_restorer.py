@@ -116,7 +116,6 @@ class VolumeRestorer:
         affinity: Object | None,
         on_restored: t.Callable[[int, str], None],
     ) -> None:
-        self.job_runner.waiter.check()
         pvc_name = journal.staging_pvc_name(ordinal)
         volume = self.manifest.find_volume_for_member(ordinal)
         affinity = locations.build_node_affinity(local_snapshots.find_storing_node(volume)) or affinity
@@ -163,7 +162,6 @@ class VolumeRestorer:
     def _set_reclaim_policy_to_retain(self, namespace: str, pvc_name: str) -> str:
         """Set the reclaim policy of the PVC's volume to Retain, and return the volume's name."""
         pvc = self.kube.get("PersistentVolumeClaim", pvc_name, namespace) or {"spec": {}}
-        self.job_runner.waiter.check()
         volume_name = str(pvc["spec"].get("volumeName", ""))
         if not volume_name:
             raise Refused("claim_pending", f"PVC {pvc_name} is not bound to a volume.")

@@ -328,7 +328,6 @@ class ScaleOperation(StepwiseOperation):
         :raises Conflict: that annotation has changed in the meantime.
         """
         ctx = self.ctx
-        self.ctx.waiter.check()
         statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
         if (
             state_annotations.read_record_from_annotation(

@@ -8,6 +8,7 @@ import time
 import typing as t
 
 from ...base.reasons import get_rule
+from ...base.run_guard import sleep
 from ...cluster.model import Health, Observation, Reason
 from ...cluster.names import CLIENTS_FLOWED_ANNOTATION
 from ...cluster.shard_loss import rank_members_for_listing_shards
@@ -105,7 +106,7 @@ class ClientGate:
                 message = f"MQTT messages do not flow after the rollback. {status.problem}"
                 self._add_warning(Reason("clients_stalled", message))
                 return
-            time.sleep(POLL_SECONDS)
+            sleep(POLL_SECONDS)
 
     def build_summary(self) -> dict[str, t.Any]:
         """Return the receipt's key ``clients``; empty if the profile has no client probe."""
