@@ -47,6 +47,7 @@ SCALING_ANNOTATION, HIBERNATION_ANNOTATION, FENCED_ANNOTATION = (
 )
 # While a cold backup has stopped a member: the number of replicas to go back to.
 COLD_REPLICAS_ANNOTATION = f"{KEY_PREFIX}cold-replicas"
+COLD_STRATEGY_ANNOTATION = f"{KEY_PREFIX}cold-strategy"  # a cold backup has replaced the strategy OnDelete
 # On the PodDisruptionBudget: what it allowed before an operation blocked evictions.
 EVICTIONS_BLOCKED_ANNOTATION = f"{KEY_PREFIX}closed"
 PVC_RECORD_ANNOTATION = f"{KEY_PREFIX}claims"  # the PVC and the volume that each member uses

@@ -43,7 +43,11 @@ def read_commit_indexes(observation: Observation, health: Health) -> dict[str, i
 
 
 def choose_voter_to_copy(
-    observation: Observation, health: Health, limits: HealthLimits, requested_ordinal: int | None = None
+    observation: Observation,
+    health: Health,
+    limits: HealthLimits,
+    requested_ordinal: int | None = None,
+    last_resorts: t.Container[int] = (),
 ) -> Member | Reason:
     """Return the member whose volume should be copied, or the reason why no member qualifies.
 
@@ -52,6 +56,7 @@ def choose_voter_to_copy(
 
     :param requested_ordinal: the member that the user chose. It is required if the members' records differ
         and it is unknown which side is right.
+    :param last_resorts: the ordinals of members to choose only if no other member qualifies.
     """
     ambiguous_surplus = content.find_unexplained_extra_records(observation)
     if ambiguous_surplus and requested_ordinal is None:
@@ -74,7 +79,7 @@ def choose_voter_to_copy(
         return Reason("voter_not_fit", text, requested_ordinal)
 
     if candidates:
-        return candidates[0]
+        return min(candidates, key=lambda member: member.ordinal in last_resorts)
     if incomplete:
         return next(iter(incomplete.values()))
     return _explain_why_no_voter_fits(observation)

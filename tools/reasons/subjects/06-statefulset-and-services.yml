@@ -24,8 +24,8 @@ codes:
       Wait for the StatefulSet controller. If this persists, check that kube-controller-manager is running.
   revisions_differ:
     meaning: |
-      Not all members run the StatefulSet's newest pod template. This is a warning in ``status``, but operations such as ``backup`` and ``expand`` do
-      not start. There are three cases:
+      Not all members run the StatefulSet's newest pod template. This is a warning in ``status``, but operations such as ``scale`` and ``expand`` do
+      not start. A :doc:`backup <backup>` usually does, once a member runs the newest template. There are three cases:
 
       - The members run different revisions, because a rolling update is unfinished.
       - No member runs the newest template, because the StatefulSet's ``partition`` or its ``OnDelete`` strategy blocks the rollout. The next update

@@ -15,7 +15,7 @@ codes:
       other process was killed, its Lease expires within 15 seconds.
   lease_lost:
     meaning: |
-      Another operation took the cluster's Lease, or this run could not renew the Lease in time. This run has written nothing since then.
+      Another operation took the cluster's Lease, or this run could not renew the Lease in time. Since then, this run has only cleaned up.
 
       *To confirm:* See ``holderIdentity`` in ``kubectl get lease NAME-operation -o yaml``.
     hint: >-
@@ -23,7 +23,8 @@ codes:
   abandoned:
     meaning: |
       The ``ansible-playbook`` process ended while its operation was still running, for example because the job was cancelled or its host ran out of
-      memory. The operation stopped at that point. A member that was restarting comes back by itself, and no further member is stopped.
+      memory. The operation stopped at that point, and has only cleaned up since. A member that was restarting comes back by itself, and no further member
+      is stopped.
     hint: >-
       Run the playbook again; it resumes from the cluster's current state.
   timeout:

@@ -22,7 +22,7 @@ from ...base.errors import PcError, Refused
 from ...base.redact import sanitize_line
 from ...base.run_guard import cleaning_up
 from ...cluster.model import Member, Reason
-from ...cluster.observe import COMPARE_FULL
+from ...cluster.observe import COMPARE_FULL, read_revision_templates
 from ...copies.job_runner import JobRunner
 from ...copies.mover_options import build_data_mover_config
 from ...engine.context import ModuleContext
@@ -46,6 +46,7 @@ from .broker_certificate import CertificateState, refresh_certificate_copy
 from .capture import CapturedVolumes, capture_volumes, plan_volumes, verify_volumes
 from .cold import ColdBackupScaler, block_evictions_until_healthy
 from .plan import BackupOptions
+from .revisions import SavedRevision, choose_saved_revision
 from .source_member import MissingRecordChecker, RaftMonitor
 from .steps import BackupRun, CopyContext, build_manifest, generate_backup_id
 
@@ -100,12 +101,13 @@ def create_backup(
         else {}
     )
     captured = _prepare_storage_and_capture(ctx, backup_run, previous_bytes, is_key_new)
-    secrets = _verify_and_store_secrets(backup_run, captured, statefulset, certificate)
+    revision = _read_saved_revision(backup_run, statefulset, captured)
+    secrets = _verify_and_store_secrets(backup_run, captured, revision.statefulset, certificate)
     main_volume = captured.volumes[captured.main_copy.member.ordinal]
 
     # Retry, so that a brief API server outage does not waste a copy that may have taken hours.
     manifest = backup_run.waiter.retry(
-        lambda: build_manifest(backup_run, statefulset, captured.main_copy, main_volume.describe())
+        lambda: build_manifest(backup_run, revision, captured.main_copy, main_volume.describe())
     )
     if backup_run.has_restore_layout:
         manifest = build_all_volumes_manifest(captured, manifest)
@@ -153,6 +155,15 @@ def _prepare_storage_and_capture(
         return capture_volumes(backup_run, previous_bytes)
     with block_evictions_until_healthy(ctx, backup_run.raft_monitor):
         return capture_volumes(backup_run, previous_bytes)
+
+
+def _read_saved_revision(
+    backup_run: BackupRun, statefulset: Object, captured: CapturedVolumes
+) -> SavedRevision:
+    """Return the revision on which the copies are verified, and to which they are restored."""
+    templates = backup_run.waiter.retry(lambda: read_revision_templates(backup_run.kube, statefulset))
+    copied = [each.member for each in captured.volumes.values() if each.is_main or not each.unusable_reason]
+    return choose_saved_revision(statefulset, templates, backup_run.raft_monitor.observer.profile, copied)
 
 
 def _verify_and_store_secrets(

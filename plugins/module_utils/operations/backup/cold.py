@@ -16,7 +16,7 @@ from dataclasses import dataclass, field
 from ...base.aliases import Object
 from ...base.errors import Conflict, PcError, Refused, TimedOut, Unreachable, end_sentence
 from ...base.reasons import get_rule
-from ...base.run_guard import cleaning_up, sleep
+from ...base.run_guard import cleaning_up
 from ...base.untrusted import parse_non_negative_int
 from ...base.wait import Waiter, describe_wait, wait_scope
 from ...cluster.content import (
@@ -28,15 +28,16 @@ from ...cluster.content import (
     would_fall_behind_log_retention,
 )
 from ...cluster.held_logs import describe_for_plan
+from ...cluster.history import get_update_partition
 from ...cluster.model import Observation
-from ...cluster.names import COLD_REPLICAS_ANNOTATION
+from ...cluster.names import COLD_REPLICAS_ANNOTATION, COLD_STRATEGY_ANNOTATION, is_terminating
 from ...copies.commit_index import LogIndexByGroup
 from ...engine import downtime_estimates
 from ...engine.context import ModuleContext
 from ...engine.lock import block_evictions
 from ...engine.restart_costs import read_replay_ms
 from ...k8s.client import Kube, require_statefulset
-from ...k8s.objects import get_desired_ordinals
+from ...k8s.objects import get_annotations, get_desired_ordinals
 from ...k8s.statefulset_patch import patch_without_restart
 from .source_member import ObservationWithHealth, RaftMonitor
 
@@ -190,9 +191,11 @@ class ColdBackupScaler:
         statefulset = self.kube.get("StatefulSet", self.name, self.namespace) or {}
         return COLD_REPLICAS_ANNOTATION in statefulset.get("metadata", {}).get("annotations", {})
 
-    def stop_last_member(self, statefulset: Object) -> None:
+    def stop_last_member(self, statefulset: Object, keeps_old_revision: bool = False) -> None:
         """Scale the StatefulSet down by one, and wait until the pod is deleted and its volume is free.
 
+        :param keeps_old_revision: replace the strategy OnDelete with a partition above all members, until the
+            member has a pod again. One write does both, so a killed run cannot upgrade the member either.
         :raises Conflict: the StatefulSet has changed since it was read.
         :raises Refused: the patch would also restart other members.
         """
@@ -202,7 +205,12 @@ class ColdBackupScaler:
             "resourceVersion": resource_version,
             "annotations": {COLD_REPLICAS_ANNOTATION: str(replicas)},
         }
-        patch = {"metadata": metadata, "spec": {"replicas": replicas - 1}}
+        patch: Object = {"metadata": metadata, "spec": {"replicas": replicas - 1}}
+        if keeps_old_revision:
+            revision = statefulset["status"]["updateRevision"]
+            patch["metadata"]["annotations"][COLD_STRATEGY_ANNOTATION] = revision
+            strategy = {"type": "RollingUpdate", "rollingUpdate": {"partition": replicas}}
+            patch["spec"]["updateStrategy"] = strategy
         patch_without_restart(self.kube, statefulset, patch)
 
         pod_name = f"{self.name}-{get_desired_ordinals(statefulset)[-1]}"
@@ -233,32 +241,67 @@ class ColdBackupScaler:
         An annotation on the StatefulSet stores the original replica count. If another client has set a
         different replica count in the meantime, that count stays and only the annotation is removed.
         """
-        deadline = time.monotonic() + self.waiter.timeout_seconds
-        while True:
+        has_scaled_up = False
+        failure: PcError = TimedOut(
+            f"StatefulSet {self.name} did not create the stopped member's pod after the cold copy.",
+            "Check the StatefulSet's Events, and run the ``backup`` playbook again.",
+        )
+        for _attempt in self.waiter.poll(POLL_SECONDS):
+            describe_wait(f"StatefulSet {self.name} has not started the stopped member yet.")
             statefulset = self.waiter.retry(lambda: require_statefulset(self.kube, self.namespace, self.name))
-            metadata = statefulset["metadata"]
-            annotation = metadata.get("annotations", {}).get(COLD_REPLICAS_ANNOTATION)
-            if annotation is None:
-                return False
-
-            replicas = parse_non_negative_int(annotation)  # None: this collection did not write the value
-            should_scale_up = replicas is not None and statefulset["spec"]["replicas"] == replicas - 1
-            patch: Object = {
-                "metadata": {
-                    "resourceVersion": metadata["resourceVersion"],
-                    "annotations": {COLD_REPLICAS_ANNOTATION: None},
-                }
-            }
-            if should_scale_up:
-                patch["spec"] = {"replicas": replicas}
+            if COLD_REPLICAS_ANNOTATION not in get_annotations(statefulset):
+                return has_scaled_up
+            patch = build_restart_patch(statefulset, self._has_last_pod(statefulset))
+            if patch is None:
+                continue
             try:
                 self.kube.merge_patch("StatefulSet", self.namespace, self.name, patch)
-            except (Conflict, Unreachable):  # retry, so that the member does not stay stopped
-                if time.monotonic() > deadline:
-                    raise
-                describe_wait(f"StatefulSet {self.name} could not be scaled back up yet.")
-                sleep(POLL_SECONDS)
+            except (Conflict, Unreachable) as error:  # retry, so that the member does not stay stopped
+                failure = error
                 continue
-            if should_scale_up:
+            if replicas := patch["spec"].get("replicas"):
+                has_scaled_up = True
                 self.log(f"scaled StatefulSet {self.name} back to {replicas} replicas after the cold copy")
-            return should_scale_up
+            if patch["metadata"]["annotations"]:
+                return has_scaled_up
+        raise failure
+
+    def _has_last_pod(self, statefulset: Object) -> bool:
+        """Return whether the highest ordinal has a pod that stays. Only a replaced strategy needs to know."""
+        ordinals = get_desired_ordinals(statefulset)
+        if COLD_STRATEGY_ANNOTATION not in get_annotations(statefulset) or not ordinals:
+            return False
+        pod = self.waiter.retry(lambda: self.kube.get("Pod", f"{self.name}-{ordinals[-1]}", self.namespace))
+        is_observed = statefulset["status"]["observedGeneration"] == statefulset["metadata"]["generation"]
+        return is_observed and pod is not None and not is_terminating(pod)
+
+
+def build_restart_patch(statefulset: Object, has_last_pod: bool) -> Object | None:
+    """Return the next patch that undoes ``stop_last_member``; None while the member's pod must be awaited.
+
+    Only the last patch removes the annotations. What another client has changed meanwhile is kept.
+    """
+    annotations, spec = get_annotations(statefulset), statefulset["spec"]
+    status = statefulset.get("status", {})
+    # None: this collection did not write the value
+    replicas = parse_non_negative_int(annotations[COLD_REPLICAS_ANNOTATION])
+    metadata = {
+        "resourceVersion": statefulset["metadata"]["resourceVersion"],
+        "annotations": dict.fromkeys((COLD_REPLICAS_ANNOTATION, COLD_STRATEGY_ANNOTATION)),
+    }
+    is_scaled_down = replicas is not None and spec["replicas"] == replicas - 1
+    has_replaced_strategy = (
+        replicas is not None
+        and COLD_STRATEGY_ANNOTATION in annotations
+        and annotations[COLD_STRATEGY_ANNOTATION] == status["updateRevision"] != status["currentRevision"]
+        and get_update_partition(statefulset) == replicas
+    )
+    if is_scaled_down:
+        if has_replaced_strategy:
+            metadata["annotations"] = {}
+        return {"metadata": metadata, "spec": {"replicas": replicas}}
+    if not has_replaced_strategy:
+        return {"metadata": metadata, "spec": {}}
+    if not has_last_pod:
+        return None
+    return {"metadata": metadata, "spec": {"updateStrategy": {"type": "OnDelete", "rollingUpdate": None}}}

@@ -14,7 +14,6 @@ from ...base.errors import Refused, end_sentence
 from ...base.reasons import get_hint
 from ...cluster import content
 from ...cluster.layout import LAYOUT_ANNOTATION
-from ...cluster.members import format_ordinals_on_old_revisions
 from ...cluster.model import Health, Member, Observation, Pvc, Reason
 from ...cluster.names import (
     DECLARED_FIELDS_ANNOTATION,
@@ -32,6 +31,7 @@ from ...k8s.api_server_peers import API_SERVERS_ANNOTATION, CONFIGURED_SOURCES_A
 from ...records.names import TRIAL_ANNOTATION_PREFIX
 from ...records.volumes import HashedFile, SourcePvc
 from ...server.profiles import Profile
+from . import revisions
 
 # The record in the cluster's data to which each backup writes its ID.
 BACKUP_MARKER_KEY = "placement-center-backup"
@@ -86,7 +86,8 @@ def choose_source_member(
     if options.difference:
         return commit_index.choose_least_damaged_voter(observation, health, limits)
     if options.source != "cold":
-        return commit_index.choose_voter_to_copy(observation, health, limits, options.ordinal)
+        canaries = revisions.list_canary_ordinals(observation)
+        return commit_index.choose_voter_to_copy(observation, health, limits, options.ordinal, canaries)
 
     highest_ordinal = observation.members[-1].ordinal if observation.members else None
     if options.ordinal not in (None, highest_ordinal):
@@ -144,8 +145,11 @@ def list_failed_preconditions(
     pvc = find_member_pvc(storage, choice)
     if pvc is None:
         return [Refused("claim_missing", f"Cannot back up member {choice.ordinal}: it has no PVC.")]
+    update_refusals = list(revisions.check_update_is_at_rest(observation))
+    if options.source == "cold" and not update_refusals:
+        update_refusals += revisions.check_member_returns_unchanged(choice, observation)
     return [
-        *_check_no_rolling_update(observation),
+        *update_refusals,
         *_check_no_pvc_expansion(pvc),
         *_check_snapshot_support(pvc, storage, options),
         *_check_pvc_retention_policy(storage, options),
@@ -155,16 +159,6 @@ def list_failed_preconditions(
 def find_member_pvc(storage: StorageObservation, member: Member) -> Pvc | None:
     """Return the member's PVC from the storage observation, or None if the member has no PVC."""
     return storage.pvcs.get(member.pvc.name) if member.pvc else None
-
-
-def _check_no_rolling_update(observation: Observation) -> t.Iterator[Refused]:
-    sts = observation.sts
-    if sts and (outdated := format_ordinals_on_old_revisions(observation, sts)):
-        text = (
-            f"Cannot back up during a rolling update: member(s) {outdated} do not run the"
-            " StatefulSet's newest revision yet."
-        )
-        yield Refused("revisions_differ", text)
 
 
 def _check_no_pvc_expansion(pvc: Pvc) -> t.Iterator[Refused]:

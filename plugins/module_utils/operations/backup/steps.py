@@ -50,6 +50,7 @@ from ...server.shards import has_message_storage
 from . import plan
 from .cold import ColdBackupScaler, StoppedMemberLagMonitor
 from .plan import BackupOptions
+from .revisions import SavedRevision, match_config_to_revision
 from .source_member import MissingRecordChecker, ObservationWithHealth, RaftMonitor
 
 
@@ -357,7 +358,7 @@ class BackupRun:
 
 def build_manifest(
     backup_run: BackupRun,
-    statefulset: Object,
+    revision: SavedRevision,
     copy_context: CopyContext,
     volume: Volume,
 ) -> Manifest:
@@ -379,51 +380,51 @@ def build_manifest(
         method=options.method,
         level=level,
         tools={"collection": COLLECTION_VERSION, **backup_run.runner.mover.images},
-        cluster=_describe_cluster(backup_run, statefulset, copy_context),
+        cluster=_describe_cluster(backup_run, revision, copy_context),
         groups=read_record(
             dict[str, RaftGroup], commit_index.describe_raft_groups(*copy_context.state_before)
         ),
         after=read_record(dict[str, RaftGroup], commit_index.describe_raft_groups(*copy_context.state_after)),
         fence=copy_context.start_commit_indexes,
         canary=Marker(plan.BACKUP_MARKER_KEY, backup_run.id),
-        objects=_export_cluster_objects(backup_run, statefulset),
+        objects=_export_cluster_objects(backup_run, revision),
         content=backup_run.record_summary,
     )
 
 
-def _describe_cluster(backup_run: BackupRun, statefulset: Object, copy_context: CopyContext) -> SourceCluster:
-    kube = backup_run.kube
+def _describe_cluster(
+    backup_run: BackupRun, revision: SavedRevision, copy_context: CopyContext
+) -> SourceCluster:
+    kube, statefulset = backup_run.kube, revision.statefulset
+    profile = backup_run.raft_monitor.observer.profile
     namespace = backup_run.store.namespace
     name = backup_run.store.name
     cluster_uid = read_namespace_uid(kube, "kube-system")
     namespace_uid = read_namespace_uid(kube, namespace)
-    pod = kube.get("Pod", f"{name}-{copy_context.member.ordinal}", namespace)
-    container_name = (
-        backup_run.raft_monitor.observer.profile.find_container(pod["spec"])["name"] if pod else ""
-    )
+    pod = kube.get("Pod", f"{name}-{revision.ordinal}", namespace)
+    container_name = profile.find_container(pod["spec"])["name"] if pod else ""
 
     observation, _health = copy_context.state_before
-    sts = observation.sts
     return SourceCluster(
         kubernetes=kube.read_server_version().get("gitVersion", ""),
         uid=cluster_uid,
         namespace=namespace,
         namespace_uid=namespace_uid,
         name=name,
-        profile=backup_run.raft_monitor.observer.profile.name,
+        profile=profile.name,
         set_uid=statefulset["metadata"]["uid"],
         pvc_uids=tuple(member.pvc.uid for member in observation.members if member.pvc),
         guarded=is_guard_requested(statefulset, kube.list_objects(PVC_KIND, namespace).items),
-        revision=sts.update_revision if sts else "",
-        image=sts.image if sts else "",
+        revision=revision.name,
+        image=profile.find_container(statefulset["spec"]["template"]["spec"])["image"],
         image_id=get_container_status(pod or {}, container_name).get("imageID", ""),
         replicas=statefulset["spec"]["replicas"],
     )
 
 
-def _export_cluster_objects(backup_run: BackupRun, statefulset: Object) -> list[Object]:
+def _export_cluster_objects(backup_run: BackupRun, revision: SavedRevision) -> list[Object]:
     """Return the Kubernetes objects that a restore into an empty namespace must recreate."""
-    cluster_name = backup_run.store.name
+    cluster_name, statefulset = backup_run.store.name, revision.statefulset
     references = find_configmap_and_secret_references(statefulset["spec"]["template"])
     configmaps = [name for kind, name in references if kind == "ConfigMap"]
     configmaps.append(f"{cluster_name}-config")
@@ -439,4 +440,4 @@ def _export_cluster_objects(backup_run: BackupRun, statefulset: Object) -> list[
         obj = backup_run.kube.get(kind, name, backup_run.store.namespace)
         if obj is not None:
             exported.append(plan.export_object(obj, kind, api_version))
-    return exported
+    return match_config_to_revision(exported, revision, backup_run.raft_monitor.observer.profile)

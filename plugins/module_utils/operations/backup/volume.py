@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, replace
 from ...backups.manifests import CopySource
 from ...base.aliases import Object
 from ...base.errors import Refused, raise_first
+from ...cluster import views
 from ...cluster.model import Member, Pvc
 from ...cluster.volumes.observe import StorageObserver
 from ...copies import verification
@@ -26,7 +27,7 @@ from ...records.volumes import (
     build_volume,
     list_file_differences,
 )
-from . import plan
+from . import plan, revisions
 from .steps import BackupRun, CopyContext
 
 # The server opened the copy, or tried to, and the copy cannot be used.
@@ -202,8 +203,10 @@ class VolumeCopy:
         run = self.run
         raise_first(run.stopped_member_lag_monitor.check_write_rate_before_stop(self.member.ordinal))
 
+        statefulset = require_statefulset(run.kube, run.store.namespace, run.store.name)
+        sts = views.parse_statefulset(statefulset, run.raft_monitor.observer.profile)
         try:
-            run.scaler.stop_last_member(require_statefulset(run.kube, run.store.namespace, run.store.name))
+            run.scaler.stop_last_member(statefulset, revisions.needs_partition_to_return(self.member, sts))
             check_lag = run.stopped_member_lag_monitor.abort_if_member_lags_too_far
             with run.with_abort_check(check_lag, is_urgent=True):
                 self._store_unused_pvc()

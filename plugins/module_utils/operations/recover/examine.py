@@ -28,6 +28,7 @@ from ...records.signed_manifest import sign_manifest
 from ...records.volumes import SourcePvc, build_volume
 from ...server.content import build_record_digest
 from ..backup import plan
+from ..backup.revisions import SavedRevision
 from ..backup.steps import BackupRun, CopyContext, build_manifest
 from . import survivors
 from .survivors import SurvivingMember
@@ -176,7 +177,7 @@ class SurvivingVolumeInspector:
         opened = commit_index.summarize_raft_state_of_copy(survivor.raft_groups)
         manifest = build_manifest(
             backup,
-            full_statefulset,
+            SavedRevision(self.state.sts.update_revision, full_statefulset, member.ordinal),
             CopyContext(member, log_ends, cluster_status, cluster_status, snapshot),
             build_volume(source_pvc_info, stored_data, files, opened, backup.options.consistency_grade),
         )

@@ -279,6 +279,7 @@ class RestoreExecutor:
             (
                 names.HIBERNATION_ANNOTATION,
                 names.COLD_REPLICAS_ANNOTATION,
+                names.COLD_STRATEGY_ANNOTATION,
                 names.SCALING_ANNOTATION,
                 names.FENCED_ANNOTATION,
                 names.RESTARTING_ANNOTATION,

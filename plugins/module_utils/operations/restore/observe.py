@@ -446,7 +446,9 @@ def read_template_after_update(
     if not manifest or not unfinished_update.is_updating(statefulset):  # a rollback has no manifest
         return None
     revisions = kube.list_objects("ControllerRevision", statefulset["metadata"]["namespace"]).items
-    return unfinished_update.choose_template(statefulset, revisions, profile, manifest.cluster.image)
+    return unfinished_update.choose_template(
+        statefulset, revisions, profile, manifest.cluster.image, manifest.cluster.revision
+    )
 
 
 def _list_helper_pods(pods: list[Object], statefulset: Object | None) -> t.Iterator[Pod]:

@@ -32,16 +32,22 @@ def is_scaled_in_by_operation(statefulset: Object) -> bool:
 
 
 def choose_template(
-    statefulset: Object, revisions: t.Sequence[Object], profile: Profile, backup_image: str
+    statefulset: Object,
+    revisions: t.Sequence[Object],
+    profile: Profile,
+    backup_image: str,
+    backup_revision: str,
 ) -> Object:
     """Return the template from before an unfinished update, because the new template may be broken.
 
-    Return the StatefulSet's own template if all members run it, if it is the target of a rollback, or if the
-    earlier image cannot read the backup.
+    Return the StatefulSet's own template if all members run it, if it is the target of a rollback, if the
+    backup's copied member ran it, or if the earlier image cannot read the backup.
     """
     spec, status = statefulset["spec"], statefulset.get("status", {})
     own_template: Object = spec["template"]
     if min(status.get("updatedReplicas", 0), status.get("readyReplicas", 0)) >= spec.get("replicas", 1):
+        return own_template
+    if backup_revision == status.get("updateRevision"):
         return own_template
     annotations = views.read_statefulset_annotations(statefulset)
     if history.has_unfinished_rollout(statefulset) and names.ROLLBACK_ANNOTATION in annotations:

@@ -33,15 +33,29 @@ def build_template(image):
 def test_restore_reverts_an_unfinished_upgrade_unless_the_backup_needs_the_new_image(
     updated, ready, annotations, backup_image, owner, image
 ):
+    assert choose_template(updated, ready, annotations, backup_image, owner, "old") == build_template(image)
+
+
+def test_backup_of_the_canary_is_restored_with_the_new_template_although_the_old_one_could_read_it():
+    assert choose_template(1, 3, {}, OLD, "own", "new") == build_template(NEW)
+
+
+def choose_template(updated, ready, annotations, backup_image, owner, backup_revision):
     statefulset = {
         "metadata": {"name": "pc", "uid": "own", "annotations": annotations},
         "spec": {"replicas": 3, "template": build_template(NEW)},
-        "status": {"currentRevision": "old", "updatedReplicas": updated, "readyReplicas": ready},
+        "status": {
+            "currentRevision": "old",
+            "updateRevision": "new",
+            "updatedReplicas": updated,
+            "readyReplicas": ready,
+        },
     }
     revision = {
         "metadata": {"name": "old", "ownerReferences": [{"uid": owner, "controller": True}]},
         "revision": 1,
         "data": {"spec": {"template": build_template(OLD)}},
     }
-    chosen = unfinished_update.choose_template(statefulset, [revision], PROFILES["v0_4"], backup_image)
-    assert chosen == build_template(image)
+    return unfinished_update.choose_template(
+        statefulset, [revision], PROFILES["v0_4"], backup_image, backup_revision
+    )
