@@ -35,7 +35,7 @@ class InternalTopics(Duty):
     def tick(self) -> None:
         """Send the rules while the broker starts, so that the clients need not wait for them."""
         settings = self.pod.settings
-        self.wait_for_port(settings.grpc_port, 0.5)
+        self.wait_for_port(settings.grpc_port)  # the MQTT port can follow within half a second
         with self._lock, contextlib.suppress(CallFailed):
             if not self.pod.is_listening(settings.mqtt_port):
                 update_cache(self, internal_topics.build_rules())

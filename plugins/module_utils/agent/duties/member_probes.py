@@ -17,6 +17,7 @@ from ..volume_state import explain_unwritable_volume
 READY_TIMEOUT_SECONDS, ALIVE_TIMEOUT_SECONDS = 9.0, 8.0  # for the member's own answer
 PEER_SECONDS = 4.0  # a new pod's network can block its first calls
 LAG_SECONDS = 15.0
+POLL_SECONDS = 0.1
 
 
 class MemberProbes(Duty):
@@ -49,7 +50,7 @@ class MemberProbes(Duty):
         while not (objection or peers or (get_applied(own) and not list_peers(own))):
             if time.monotonic() > deadline:
                 return ""  # the first member of a stopped cluster must become Ready without its peers
-            self.wait("no peer answers", 0.5)
+            self.wait("no peer answers", POLL_SECONDS)
             own = self._read_own_status() or own
             peers = read_peers(own)
         objection = objection or self._wait_for_targets(own, find_targets(own, peers.values()), had_caught_up)
@@ -91,5 +92,5 @@ class MemberProbes(Duty):
         own, pause_seconds = first, 0.0  # the peers were read later, so a second reading is often enough
         while (lag := explain_lag(own, targets, earlier)) and time.monotonic() < deadline:
             self.wait(lag, pause_seconds)
-            own, pause_seconds = self._read_own_status() or own, 0.3
+            own, pause_seconds = self._read_own_status() or own, POLL_SECONDS
         return lag
