@@ -139,8 +139,12 @@ def compute_max_downtime_seconds(initial_estimate_ms: int, receipts: t.Sequence[
 
 
 def _list_restarts(receipt: StoredReceipt) -> tuple[StoredStep, ...]:
-    """Return a receipt's steps; none for a drain, because a move to another node takes longer."""
-    return () if receipt.operation.startswith("drain") else receipt.steps
+    """Return a receipt's steps that replaced a pod. A drain's move takes longer, and does not count."""
+    return (
+        ()
+        if receipt.operation.startswith("drain")
+        else tuple(each for each in receipt.steps if not each.in_place)
+    )
 
 
 MAX_SEEDS_PER_RUN = 3  # a seed is a volume cloned from a healthy member

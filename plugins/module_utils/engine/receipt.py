@@ -77,6 +77,7 @@ class MemberRestartRecord:
     publish_gap_ms: int | None = None  # None if MQTT clients were not measured
     delivery_delay_ms: int | None = None
     stop_delay_seconds: float = 0.0  # how long the member still served after the step began
+    in_place: bool = False  # the member kept its pod
 
     def record_phase_reached(self, phase: str, at: float) -> MemberRestartRecord:
         """Return a copy that records when the member's restart reached ``phase``.
@@ -307,6 +308,7 @@ def _convert_step_to_dict(step: MemberRestartRecord) -> dict[str, t.Any]:
         "elections": None if after is None else count_elections(step),
         "write_gap_ms": step.write_gap_ms,
         "led": list(step.led_groups),
+        "in_place": step.in_place,
         "away_ms": step.downtime_ms,
         "reached": {phase: round(at - step.started_at, 3) for phase, at in step.phase_reached_at.items()},
         "lag": [[round(at - step.started_at, 1), lag] for at, lag in step.lag_series],

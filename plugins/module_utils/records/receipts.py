@@ -104,6 +104,7 @@ class StoredStep:
     led: Items[Text] = ()  # the raft groups that the member led
     lag: Items[tuple[Number, Integer | None]] = ()  # (seconds, log entries); None if it did not answer
     leaders: Items[StoredLeaderChange] = ()
+    in_place: bool = False  # the member kept its pod
     away_ms: Number | None = None
     write_gap_ms: Number | None = None
     write_latency_ms: Entries[Number] = field(default_factory=dict)

@@ -88,7 +88,7 @@ class _Reader:
 
 def _build_code() -> dict[str, str]:
     """Return the symbols by their bits."""
-    symbols, code = {}, 0
+    symbols, code = dict[str, str](), 0
     for length, group in _SYMBOLS_BY_LENGTH.items():
         symbols |= {f"{code + index:0{length}b}": symbol for index, symbol in enumerate(group)}
         code = (code + len(group)) << 1

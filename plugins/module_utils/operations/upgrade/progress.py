@@ -25,7 +25,7 @@ from ...engine.receipt import (
     collect_raft_group_statuses,
 )
 from ...server.versions import parse_image_tag
-from .decide import Action, Done, ReachedTarget, Restart, RestoreStrategy
+from .decide import Action, Done, ReachedTarget, Restart, RestoreStrategy, SwitchImage
 
 
 @dataclass(frozen=True)
@@ -102,7 +102,8 @@ def update_member_restart_records(
         return steps
     if steps and steps[-1].ordinal == action.ordinal and "stable" not in steps[-1].phase_reached_at:
         return steps  # the same member is restarted again within its step
-    return (*steps, _build_member_restart_record(action.ordinal, observation, health))
+    step = _build_member_restart_record(action.ordinal, observation, health)
+    return (*steps, replace(step, in_place=isinstance(action, SwitchImage)))
 
 
 def _build_member_restart_record(

@@ -19,7 +19,7 @@ from ...engine.restart_costs import read_restart_costs
 from ...engine.volumes.pvc_writes import write_data_annotations
 from ...engine.write_probe import INTERVAL_SECONDS, WriteProbe
 from .client_gate import ClientGate
-from .decide import Action, Restart, UpgradeOptions, UpgradeState
+from .decide import Action, ReplacePod, Restart, UpgradeOptions, UpgradeState
 from .forecast import estimate_remaining_restart_disruption
 from .progress import update_member_restart_records
 
@@ -103,7 +103,8 @@ class UpgradeRecorder:
             self._record_forecast_and_start_test_writes(state.observation, state.health, action)
 
         is_same_member = bool(steps) and steps[-1].ordinal == action.ordinal
-        if self._write_probe and not (is_same_member and action.uid):
+        is_deletion = isinstance(action, ReplacePod) and bool(action.uid)
+        if self._write_probe and not (is_same_member and is_deletion):
             self._write_probe.start_measurement_window()
         if not is_same_member:
             self._client_gate.record_restart()
