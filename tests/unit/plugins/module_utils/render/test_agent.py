@@ -139,6 +139,11 @@ def test_installed_agent_runs_from_its_folder_alone_and_passes_on_the_environmen
         run([sys.executable, *installer["command"][1:]], {e["name"]: e["value"] for e in installer["env"]})
 
     modules = ", ".join(["socket", *(f"placement_center.agent.duties.{path.stem}" for path in DUTY_FILES)])
+    # The folder is read-only in a pod, so every start would compile a file that has no byte code.
+    hook = "sys.addaudithook(lambda event, values: event == 'compile' and print(values[1]))"
+    program = f"import sys; {hook}; import runpy, placement_center.agent.main, {modules}"
+    assert str(tmp_path) not in run([*agent.PYTHON_COMMAND, "-Bc", program], {})
+
     program = f"import {modules}; socket.getaddrinfo('localhost', 1); print(open('/proc/self/maps').read())"
     libraries = re.findall(r"/\S+\.so\b", run([*agent.PYTHON_COMMAND, "-c", program], {}))
     assert libraries and all(path.startswith(str(tmp_path)) for path in libraries)
@@ -150,3 +155,12 @@ def test_installed_agent_runs_from_its_folder_alone_and_passes_on_the_environmen
 
     prefix = command.split_command(build_spec(Settings([], port=port))["containers"][0])[0]
     assert run([*prefix, "/usr/bin/env"], {"PYTHONPATH": "/other"}) == "PYTHONPATH=/other\n"
+
+
+def test_init_container_fails_if_a_file_cannot_be_written(tmp_path) -> None:
+    (tmp_path / "bin").write_text("no folder")  # only the installer's second process writes there
+    installer = build_spec(Settings([]))["initContainers"][0]
+    words = [sys.executable, *installer["command"][1:-1], str(tmp_path)]
+    env = {each["name"]: each["value"] for each in installer["env"]}
+    result = subprocess.run(words, env=env, capture_output=True, text=True, check=False)
+    assert result.returncode == 1 and "FileExistsError" in result.stderr
