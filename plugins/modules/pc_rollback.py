@@ -33,7 +33,7 @@ extends_documentation_fragment:
   - robustmq.placement_center.progress
 options:
   in_place:
-    description: Whether to restart each server inside its pod if only the image changes. Otherwise the pods are replaced.
+    description: Whether to restart each server inside its pod if only the image changes.
     type: bool
     default: true
     version_added: 0.8.0

@@ -42,6 +42,7 @@ class Pod:
         self.server_exit_code = 0  # for ``finish``; 128 and more for a signal
         self.admitted = threading.Event()  # set when the startup probe passes
         self.stopping = threading.Event()  # set it to stop the server and the container
+        self.is_stop_complete = False  # a kill that only shortens a clean stop counts as exit code 0
 
     def connect(self, port: int) -> Endpoint:
         """Return an endpoint for a port of this pod."""

@@ -96,7 +96,7 @@ class Supervisor:
         # A signal can reach any thread, and Python runs its handler only when the main thread wakes up.
         while server.is_alive():
             server.join(1)
-        code = os.waitstatus_to_exitcode(statuses[0])
+        code = 0 if self.pod.is_stop_complete else os.waitstatus_to_exitcode(statuses[0])
         return 128 - code if code < 0 else code
 
     def _stop_on_request(self) -> None:

@@ -37,7 +37,7 @@ from .messages.retention import plan_retention
 from .operation import BrokerOperation
 from .runtime import in_place, last_working, lifecycle
 from .runtime.image_change import approve_image, list_broker_protections
-from .runtime.pod import build_template, require_broker
+from .runtime.pod import build_template, keeps_agent, require_broker
 from .runtime.precautions import Precautions, plan_precautions
 from .storage.growth import plan_growth
 from .storage.growth_rules import get_known_size
@@ -225,8 +225,12 @@ class Deployment(BrokerOperation):
         if not (self._may_switch and self._current) or prepared.rewinds or self._current.needs_offset_check:
             return None
         broker = Broker(self._current.statefulset, require_broker(ctx, prepared.name).pod)
-        is_complete = build_template(ctx, self.members, self._desired) == template
-        return broker if is_complete and in_place.can_switch_image(ctx, broker, template) else None
+        return (
+            broker
+            if keeps_agent(ctx, self.members, self._desired)
+            and in_place.can_switch_image(ctx, broker, template)
+            else None
+        )
 
     def _write_without_start(self) -> None:
         ctx, name = self.ctx, self.settings.name

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import time
+
 from ...server.broker_volume import VOLUME_DELETED
 from ...server.duties import LOST_WRITES
 from ..duty import Pod
@@ -14,6 +16,8 @@ from ..volume.shard_check import ShardCheck
 from ..volume.start_token import StartToken
 from ..volume.syncing_duty import SyncingDuty
 from ..volume_state import is_deleted
+
+OFFSETS_SECONDS = 0.3  # for the last consumer offsets, which the server stores every 0.02 seconds
 
 
 class LostWrites(SyncingDuty):
@@ -73,8 +77,8 @@ class LostWrites(SyncingDuty):
         if not self._has_listened and pod.is_listening(settings.mqtt_port):
             self._has_listened = True
             self._token.mark_running()
-        # The server is usually killed before it has exited, but it closes its MQTT port and stops delivering
-        # as soon as it gets SIGTERM. The port of a server that is still starting is closed too.
+        # The server closes its MQTT port and stops delivering as soon as it gets SIGTERM.
+        # The port of a server that is still starting is closed too.
         is_stopping = self._has_listened and pod.stopping.is_set() and not self._is_marked
         has_stopped = is_stopping and (has_exited or not pod.is_listening(settings.mqtt_port))
         if not has_stopped and self.files.is_unchanged():
@@ -85,3 +89,10 @@ class LostWrites(SyncingDuty):
             self.files.sync_all()
             self._token.mark_clean_stop()
             self._is_marked = True
+            self.start_thread(self._cut_stop_short)
+
+    def _cut_stop_short(self) -> None:
+        """End a server that serves nobody. It would idle for ten seconds, while its clients wait."""
+        time.sleep(OFFSETS_SECONDS)
+        self.pod.is_stop_complete = True
+        self.pod.kill_server()

@@ -27,6 +27,7 @@ from ...k8s.event_messages import format_relevant_event
 from ...k8s.lookups import list_object_events
 from ...render import agent
 from ...server import listeners
+from ...server.command import list_duties
 from ...server.profiles import find_server_container
 from ..members import Members
 from ..storage.volume import raise_if_lost
@@ -94,6 +95,15 @@ def build_template(
     if probe := container.get("readinessProbe", {}).get("tcpSocket"):
         probe["port"] = "mqtt" if admits_clients else listeners.MQTT.closed_port
     return template
+
+
+def keeps_agent(ctx: ModuleContext, members: Members, broker: Broker) -> bool:
+    """Return whether a start would leave the agent's duties and its Python as the template has them."""
+    specs = (broker.template["spec"], build_template(ctx, members, broker)["spec"])
+    old, new = (
+        (list_duties(find_server_container(each, CONTAINER)), agent.get_python_image(each)) for each in specs
+    )
+    return old == new
 
 
 def scale_up(ctx: ModuleContext, broker: Broker, template: Object) -> None:
