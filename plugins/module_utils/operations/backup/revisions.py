@@ -19,8 +19,8 @@ from ...render.admin_credentials import keep_current_credentials
 from ...server.profiles import Profile
 
 COLD_COPY_HINT = (
-    "Finish the update with the ``upgrade`` playbook, or undo it with the ``rollback`` playbook. If the"
-    " storage has snapshots, set ``pc_backup_source`` to snapshot, which stops no member."
+    "Back up again when the update has ended. If the storage has snapshots, set ``pc_backup_source`` to"
+    " snapshot, which stops no member."
 )
 
 
