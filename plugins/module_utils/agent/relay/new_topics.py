@@ -56,7 +56,8 @@ class NewTopics:
             with contextlib.suppress(CallFailed):
                 records = Endpoint(leader_address).stream(shards.LIST_NODES, TIMEOUT_SECONDS)
                 nodes = decode_readable(records, engine_role.decode_registration)
-                if all(has_finished_starting(node, time.time()) for node in nodes if node.id in ids):
+                # A starting leader lists no node at first.
+                if ids <= {node.id for node in nodes if has_finished_starting(node, time.time())}:
                     return
             time.sleep(2 * POLL_SECONDS)
 

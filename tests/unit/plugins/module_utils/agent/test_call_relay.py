@@ -234,15 +234,12 @@ def test_reply_for_a_shard_waits_until_the_broker_has_set_its_offsets(world):
 
 def test_shard_is_not_requested_while_a_restarted_member_offers_to_store_it(world):
     leader = world.members[1]
-
-    def list_nodes(_body):
-        roles = ["meta"] if count(leader, "NodeList") > 1 else ["meta", "engine"]
-        return build_stream([build_record(1, roles)])
-
+    records = ([], [build_record(1, ["meta", "engine"])], [build_record(1, ["meta"])])
+    list_nodes = in_turn(*map(build_stream, records))
     leader.replies |= {"CreateShard": in_turn(fail(NOT_STARTED), TRAILER), "NodeList": list_nodes}
     assert world.call("CreateShard", CREATE_SHARD)[0] == 0
     methods = [method for method, _body in leader.requests if method != "ClusterStatus"]
-    assert methods == ["CreateShard", "NodeList", "NodeList", "CreateShard"]
+    assert methods == ["CreateShard", "NodeList", "NodeList", "NodeList", "CreateShard"]
 
 
 def test_relay_that_exits_is_started_again_on_the_same_port(world):
