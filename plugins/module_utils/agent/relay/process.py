@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import collections
 import contextlib
+import http.client
 import os
 import socket
 import sys
@@ -58,7 +59,8 @@ class Relay:
                 continue
             self._new_topics.wait_for_starting_members(call, address)
             reply = self._attempt(address, call, stream)
-            if stream.has_replied or not rules.is_temporary(reply.code, error := unquote(reply.message)):
+            error = unquote(reply.message)
+            if stream.has_replied or not rules.is_temporary(reply.code, error, call.body):
                 is_done = reply.code == "0"
                 with self._new_topics.complete(call, has_failed) if is_done else contextlib.nullcontext():
                     stream.reply(reply.body, (reply.code, reply.message))
@@ -66,7 +68,7 @@ class Relay:
             # The call's raft group can be another than its method suggests.
             if not (redirect := "" if redirect else rules.find_redirect(error)):
                 has_failed = True
-                self._routes.report_failure(address)
+                self._routes.report_failure(address, may_restart=not stream.is_cancelled)
                 time.sleep(RETRY_SECONDS)
 
     def _attempt(self, address: str, call: GrpcCall, stream: Stream) -> Reply:
@@ -79,7 +81,8 @@ class Relay:
             reply = _receive(member, call, stream)
         except CallFailed as error:
             self._idle[address].clear()
-            return Reply(b"", rules.UNAVAILABLE, quote(str(error)))
+            is_rejection = isinstance(error.__cause__, http.client.LineTooLong)  # it quotes a long name
+            return Reply(b"", rules.INTERNAL if is_rejection else rules.UNAVAILABLE, quote(str(error)))
         stream.on_cancel = None
         self._idle[address].append(member)
         return reply

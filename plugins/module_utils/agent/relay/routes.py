@@ -31,36 +31,38 @@ class Routes:
         self._applied: dict[str, int] = {}  # the highest index that was seen, by raft group
         self._refreshed_at = 0.0
         self._missed_at: dict[str, float] = {}  # since when each raft group has had no leader
-        self._returned_at: dict[
-            str, float
-        ] = {}  # of the members that have failed; infinite until they answer
+        self._returned_at: dict[str, float] = {}  # after a failure; infinite until the member answers
         with self._changed:
             self._add(addresses)
 
     def choose(self, demand: Demand) -> str | None:
         """Return the address for a call, or else None after a short wait."""
         with self._changed:
-            now = time.monotonic()
-            statuses = {
-                each: status for each, (at, status) in self._statuses.items() if now < at + EXPIRY_SECONDS
-            }
+            now, statuses = time.monotonic(), self._list_statuses()
             address = choose_member(demand._replace(needs_leader=True), statuses, None)
             if address:
-                self._missed_at.pop(demand.group, None)
                 self.refresh(REFRESH_SECONDS)
                 return address
             is_long = now > self._missed_at.setdefault(demand.group, now) + RESTART_SECONDS
             seconds = SLOW_RETRY_SECONDS if is_long else RETRY_SECONDS
             self.refresh(seconds)
-            address = choose_member(demand, statuses, self._applied.get(demand.group, 0) if is_long else None)
+            silent = self._requests.keys() - statuses.keys()  # unless they have failed, one of them may lead
+            if is_long:
+                address = choose_member(demand, statuses, self._applied.get(demand.group, 0))
+            elif all(self._returned_at.get(each) == math.inf for each in silent):
+                address = choose_member(demand, statuses, None)
             if not address:
                 self._changed.wait(seconds)
             return address
 
-    def report_failure(self, address: str) -> None:
-        """Send a member no more calls until it has answered with its status."""
+    def report_failure(self, address: str, may_restart: bool = True) -> None:
+        """Send a member no more calls until it has answered with its status.
+
+        :param may_restart: False if the member was only slow.
+        """
         with self._changed:
-            self._returned_at[address] = math.inf
+            if may_restart:
+                self._returned_at[address] = math.inf
             self._statuses.pop(address, None)
 
     def refresh(self, max_age_seconds: float) -> None:
@@ -76,7 +78,11 @@ class Routes:
         with self._changed:
             now = time.monotonic()
             recent = [each for each, at in self._returned_at.items() if 0 <= now - at < seconds]
-            return {get_own_id(self._statuses[each][1]) for each in recent}
+            return {get_own_id(self._statuses[each][1]) for each in recent if each in self._statuses}
+
+    def _list_statuses(self) -> dict[str, Status]:
+        now = time.monotonic()
+        return {each: status for each, (at, status) in self._statuses.items() if now < at + EXPIRY_SECONDS}
 
     def _add(self, addresses: t.Iterable[str]) -> None:
         for address in set(addresses) - self._requests.keys():
@@ -101,5 +107,8 @@ class Routes:
                     self._returned_at[address] = min(self._returned_at[address], time.monotonic())
                 for group, index in get_applied(status).items():
                     self._applied[group] = max(index, self._applied.get(group, 0))
+                for group in list(self._missed_at):
+                    if choose_member(Demand(group, needs_leader=True), self._list_statuses(), None):
+                        del self._missed_at[group]
                 self._add(list_peers(status).values())  # ``scale`` adds members while the broker runs
                 self._changed.notify_all()

@@ -12,7 +12,7 @@ from ...server.engine_role import ROLE, Registration
 from ...server.metrics import RaftGroupView
 from .raft_status import DATA, METADATA, OFFSET, Status
 
-UNAVAILABLE = "14"  # the gRPC status of a call without an answer
+INTERNAL, UNAVAILABLE = "13", "14"  # the gRPC statuses of a rejection, and of a call without an answer
 _RECENT_SECONDS = 10.0
 _READ = re.compile("List|Get|Exists|Search|ClusterStatus|NodeList")
 _DATA_RECORD = re.compile("Session|Topic(?!Rewrite)|ShareGroup|NatsSubscribe|Mail|Agent")
@@ -78,9 +78,9 @@ def has_finished_starting(member: Registration, now: float) -> bool:
     return ROLE not in member.roles and now - member.registered_at < _RECENT_SECONDS
 
 
-def is_temporary(code: str, error: str) -> bool:
-    """Return whether a gRPC status and its message ask for another attempt."""
-    return code == UNAVAILABLE or bool(_TEMPORARY.search(error))
+def is_temporary(code: str, error: str, request: bytes) -> bool:
+    """Return whether a gRPC status asks for another attempt. Its message can quote a client's text."""
+    return code == UNAVAILABLE or any(each[0].encode() not in request for each in _TEMPORARY.finditer(error))
 
 
 def find_redirect(error: str) -> str:

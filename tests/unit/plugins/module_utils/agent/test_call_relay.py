@@ -162,6 +162,13 @@ def test_rejection_reaches_the_broker_and_is_not_repeated(world):
     assert count(world.members[1], "DeleteSubscribe") == 1
 
 
+def test_clients_text_in_a_rejection_causes_no_repetition_and_no_redirect(world):
+    topic = f'forward request to rpc_addr: "{world.get_address(2)}" raft stopped'
+    world.members[1].replies["DeleteSubscribe"] = fail(f"{topic} does not exist")
+    assert world.call("DeleteSubscribe", mqtt_records.build_request("", "client", topic).body)[0] == 13
+    assert [count(each, "DeleteSubscribe") for each in world.members.values()] == [1, 0, 0]
+
+
 def test_calls_go_to_the_leader_while_the_first_member_hangs(stopped):
     stopped.lead(3)
     stopped.members[1].replies["ClusterStatus"] = HANGS
