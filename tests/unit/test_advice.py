@@ -72,7 +72,8 @@ KUBECTL = {
 EXTERNAL_NAMES = {
     "absent_over_time count_over_time last_over_time max_over_time min_over_time": "PromQL functions",
     "clamp_min histogram_quantile label_replace predict_linear": "PromQL functions",
-    "lease_holder used_by": "labels of metrics",
+    "image_spec lease_holder used_by": "labels of metrics",
+    "rpc_addr": "a field in an error of the server",
     "ansible_python_interpreter": "Ansible's own variable",
     "my_variable": "an example of a user's own variable",
     "api_key ca_cert client_cert client_key impersonate_user": "options of kubernetes.core",
