@@ -159,7 +159,8 @@ class Done:
 
 
 Restart: t.TypeAlias = ReplacePod | SwitchImage
-Write: t.TypeAlias = KeepVolumesMounted | Restart | LowerPartition | RaisePartition | RestoreStrategy
+Advance: t.TypeAlias = KeepVolumesMounted | Restart | LowerPartition | RestoreStrategy
+Write: t.TypeAlias = Advance | RaisePartition
 Action: t.TypeAlias = Write | Wait | Hold | ReachedTarget | Done
 # The values of ``next_action`` in a module's result. They are public, so they do not follow the class names.
 NEXT_ACTION_NAMES: t.Mapping[type, str] = {
@@ -183,7 +184,7 @@ def decide_next_upgrade_action(state: UpgradeState, options: UpgradeOptions) -> 
     partition is always allowed, because it restarts no member.
     """
     action = _choose_action_ignoring_stall(state, options)
-    if isinstance(action, Write) and not isinstance(action, RaisePartition):
+    if isinstance(action, Advance):
         return (
             model.check_for_stall(state.stability.stall, options.step_timeout + options.stable_seconds)
             or action

@@ -33,9 +33,9 @@ from .client_gate import ClientGate
 from .decide import (
     NEXT_ACTION_NAMES,
     Action,
+    Advance,
     Done,
     KeepVolumesMounted,
-    RaisePartition,
     ReachedTarget,
     ReplacePod,
     Restart,
@@ -195,7 +195,7 @@ class RollingUpdate(LoopOperation[UpgradeState]):
             preview["ordinal"] = action.ordinal
         if hasattr(action, "reason"):
             preview["reason"] = action.reason.code if isinstance(action.reason, Reason) else action.reason
-        return {**preview, "changed": isinstance(action, Write) and not isinstance(action, RaisePartition)}
+        return {**preview, "changed": isinstance(action, Advance)}
 
     def _observe_first(self) -> Observation:
         """Return an observation in which the pods of ``restart_plan`` count as outdated."""
