@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tells a server's restart with a new image, in its running pod, from a crash. Pure.
+"""Distinguishes a server's restart with a new image, in its running pod, from a crash. Pure.
 
 Kubernetes counts both as restarts, and shows the pod as Ready until the old container has exited. The patch
 that changes the image therefore also annotates the pod with the container that it ends.

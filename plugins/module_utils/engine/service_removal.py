@@ -67,7 +67,7 @@ def _read_statefulset_with_member_services(ctx: ModuleContext) -> Object | None:
     )
 
 
-@cleaning_up()  # it only completes a stop that has begun
+@cleaning_up()  # the watch only completes a stop that is in progress
 def _watch_pods(kube: Kube, statefulset: Object, stopped: threading.Event, log: Log) -> None:
     namespace = statefulset["metadata"]["namespace"]
     with contextlib.closing(kube):

@@ -92,7 +92,7 @@ class LostWrites(SyncingDuty):
             self.start_thread(self._cut_stop_short)
 
     def _cut_stop_short(self) -> None:
-        """End a server that serves nobody. It would idle for ten seconds, while its clients wait."""
+        """Kill the server, which has closed its MQTT port and would idle for ten more seconds."""
         time.sleep(OFFSETS_SECONDS)
         self.pod.is_stop_complete = True
         self.pod.kill_server()

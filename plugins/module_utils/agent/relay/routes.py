@@ -74,7 +74,7 @@ class Routes:
                     request.set()
 
     def list_returned_ids(self, seconds: float) -> set[int | None]:
-        """Return the raft ids of the members that have begun to answer again within this time."""
+        """Return the raft ids of the members that started answering again in the last ``seconds``."""
         with self._changed:
             now = time.monotonic()
             recent = [each for each, at in self._returned_at.items() if 0 <= now - at < seconds]

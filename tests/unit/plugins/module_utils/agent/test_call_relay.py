@@ -213,7 +213,7 @@ def test_cancelled_call_ends_on_the_member_too_and_is_not_repeated(world):
     assert count(leader, "SaveOffsetData") == 1
 
 
-def test_broker_gets_a_stored_topic_of_which_the_leader_has_not_told_it(world):
+def test_broker_gets_a_stored_topic_although_the_leader_sent_no_update(world):
     world.members[1].replies |= {
         "CreateTopic": in_turn(fail(NOT_STARTED), TRAILER),
         "ListTopic": build_stream([TOPIC]),
@@ -222,7 +222,7 @@ def test_broker_gets_a_stored_topic_of_which_the_leader_has_not_told_it(world):
     assert wait_until(world.list_updates) == [build_update((cache_updates.Resource.TOPIC, TOPIC))]
 
 
-def test_broker_has_a_shard_before_the_reply_even_if_the_leader_has_not_told_it(world):
+def test_broker_has_a_shard_before_the_reply_although_the_leader_sent_no_update(world):
     world.members[1].replies |= {
         "ListShard": build_stream([b"shard"]),
         "ListSegment": build_stream([b"segment"]),

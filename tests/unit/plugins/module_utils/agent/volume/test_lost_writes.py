@@ -29,7 +29,7 @@ def test_broker_start_checks_consumer_offsets_only_if_its_volume_may_have_lost_w
         assert not world.read_lines("data/.clean-stop"), "the server still serves"
         world.mqtt.shutdown(socket.SHUT_RDWR)
         wait_until(lambda: world.read_lines("data/.clean-stop"))
-        assert process.wait(60) == 0, "the agent ends a server that serves nobody"
+        assert process.wait(60) == 0, "the agent stops a server whose MQTT port is closed"
     world.mqtt.listen()
     world.mqtt_port = world.mqtt.getsockname()[1]
     world.replace_pod()
