@@ -9,7 +9,9 @@ messages until its shard has reached the offset again. This covers the shards th
 from __future__ import annotations
 
 import contextlib
+import itertools
 import typing as t
+import zlib
 
 from ...server import consumer_offsets, mqtt_records
 from ...server.consumer_offsets import SHARE_PREFIX, Group
@@ -21,6 +23,9 @@ from ..leaders import Leaders
 from ..rules.offset_queries import OffsetQuery, list_queries
 from ..rules.raft_status import METADATA, OFFSET
 from .shard_check import ShardEnds
+
+BATCH_RECORDS = 200
+WINDOW_BITS = 10  # neighbouring records are the most alike
 
 
 def move_offsets(duty: Duty, leaders: Leaders, ends: ShardEnds) -> None:
@@ -41,25 +46,29 @@ def move_offsets(duty: Duty, leaders: Leaders, ends: ShardEnds) -> None:
 
 
 def _list_all_queries(member: Endpoint, first_levels: set[str]) -> t.Iterator[OffsetQuery]:
-    # The queries can outlast a list's timeout. A packed copy of the list needs a quarter of the memory.
-    packed, shared = bytearray(), set[OffsetQuery]()
-    for record in member.stream(mqtt_records.build_request("ListSubscribe")):
-        with contextlib.suppress(MalformedReply):
-            tenant, client_id, topic_filter, *_rest = mqtt_records.decode_subscription(record)
-            if topic_filter.startswith(SHARE_PREFIX):
-                shared.update(list_queries(tenant, client_id, topic_filter, ()))
-            else:
-                packed += b"".join(map(mqtt_records.encode_string, (tenant, client_id, topic_filter)))
+    # The queries can outlast a list's timeout, so they use a copy of the list. Compression keeps it small.
+    batches, shared = list[bytes](), set[OffsetQuery]()
+    records = member.stream(mqtt_records.build_request("ListSubscribe"))
+    while batch := list(itertools.islice(records, BATCH_RECORDS)):
+        packed = bytearray()
+        for record in batch:
+            with contextlib.suppress(MalformedReply):
+                tenant, client_id, topic_filter, *_rest = mqtt_records.decode_subscription(record)
+                if topic_filter.startswith(SHARE_PREFIX):
+                    shared.update(list_queries(tenant, client_id, topic_filter, ()))
+                else:
+                    packed += b"".join(map(mqtt_records.encode_string, (tenant, client_id, topic_filter)))
+        batches.append(zlib.compress(packed, wbits=WINDOW_BITS))
     for record in member.stream(mqtt_records.build_request("ListConnectors")):
         with contextlib.suppress(MalformedReply):
             reader = ByteReader(record)
             shared.add(OffsetQuery(Group(reader.read_string(), reader.read_string())))  # the connector's name
     yield from shared
-    reader = ByteReader(t.cast(bytes, packed))
-    while not reader.is_at_end():
-        yield from list_queries(
-            reader.read_string(), reader.read_string(), reader.read_string(), first_levels
-        )
+    for reader in map(ByteReader, map(zlib.decompress, batches)):
+        while not reader.is_at_end():
+            yield from list_queries(
+                reader.read_string(), reader.read_string(), reader.read_string(), first_levels
+            )
 
 
 def _move_past_end(duty: Duty, leader: Endpoint, query: OffsetQuery, ends: ShardEnds) -> int:
