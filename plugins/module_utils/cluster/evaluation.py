@@ -11,7 +11,7 @@ import typing as t
 from dataclasses import replace
 
 from ..base.reasons import get_rule
-from ..server.metrics import RaftGroupView
+from ..server.metrics import RaftGroupView, has_quorum
 from ..server.profiles import PROFILES, SNAPSHOT_KEEPS_DELETED
 from .content import (
     find_members_with_unverified_records,
@@ -30,7 +30,6 @@ from .raft import (
     evaluate_group_health,
     format_raft_member,
     get_leader_status_by_group,
-    has_quorum,
     is_caught_up,
     is_following_leader,
 )

@@ -54,6 +54,12 @@ def get_revision_template(controller_revision: Object) -> Object:
     }
 
 
+def index_revision_templates(revisions: t.Iterable[Object], statefulset: Object) -> dict[str, Object]:
+    """Return the pod templates of the StatefulSet's revisions, by revision name."""
+    owned = list_owned_revisions(revisions, statefulset)
+    return {each["metadata"]["name"]: get_revision_template(each) for each in owned}
+
+
 def drop_empty_fields(tree: t.Any, empty_values: t.Container[t.Any]) -> t.Any:
     """Return a copy of nested data without the fields that have one of these values.
 

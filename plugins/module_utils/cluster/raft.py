@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from ..server.metrics import RaftGroupView
+from ..server.metrics import RaftGroupView, has_majority, has_quorum
 from .model import GroupHealth, Health, Observation, Reason
 
 GroupViewsById = t.Mapping[int, RaftGroupView]  # a member's expected raft id -> the status that it reports
@@ -168,18 +168,6 @@ def is_caught_up(
     return lag is not None and lag <= limits.max_lag
 
 
-def has_quorum(voter_sets: tuple[frozenset[int], ...], available_ids: set[int]) -> bool:
-    """Return whether the available members are a majority of every voter set; False if no set is known.
-
-    Raft has two voter sets during a membership change.
-    """
-    return bool(voter_sets) and all(_has_majority(voters, available_ids) for voters in voter_sets)
-
-
-def _has_majority(voters: frozenset[int], available_ids: t.AbstractSet[int]) -> bool:
-    return len(voters & available_ids) > len(voters) // 2
-
-
 def _find_deposed_leaders(
     views: GroupViewsById, claimed_leaders: list[int], limits: HealthLimits
 ) -> list[int]:
@@ -235,7 +223,7 @@ def _check_split_brain(
         for raft_id, view in views.items():
             if raft_id == leader_id or view.applied is None:
                 continue
-            conflicting = [voters for voters in view.voters if not _has_majority(voters, leader_voters)]
+            conflicting = [voters for voters in view.voters if not has_majority(voters, leader_voters)]
             if conflicting:
                 text = (
                     f"In raft group {group},"

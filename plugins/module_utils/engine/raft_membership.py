@@ -25,12 +25,11 @@ from ..cluster.raft import (
     compute_lag,
     get_leader_status_by_group,
     has_empty_log,
-    has_quorum,
     is_caught_up,
     is_following_leader,
 )
 from ..records import state_annotations
-from ..server.metrics import RaftGroupView
+from ..server.metrics import RaftGroupView, has_quorum
 
 MIN_VOTERS_FOR_REMOVAL = 3  # a raft group needs this many voters before one can be removed
 # The results of ``classify_stalled_join``.

@@ -46,6 +46,18 @@ class RaftGroupView:
     applied_term: int | None = None  # the term in which the last applied entry was written
 
 
+def has_quorum(voter_sets: tuple[frozenset[int], ...], available_ids: set[int]) -> bool:
+    """Return whether the available members are a majority of every voter set; False if no set is known.
+
+    Raft has two voter sets during a membership change.
+    """
+    return bool(voter_sets) and all(has_majority(voters, available_ids) for voters in voter_sets)
+
+
+def has_majority(voters: frozenset[int], available_ids: t.AbstractSet[int]) -> bool:
+    return len(voters & available_ids) > len(voters) // 2
+
+
 NOT_READY_REASONS = {"raft_not_ready", "cluster_disconnected", "storage_error"}
 NOT_ALIVE_REASONS = {"process_unresponsive", "critical_threads_dead"}
 RAFT_STATES = {"Leader", "Follower", "Learner", "Candidate", "Shutdown"}

@@ -9,7 +9,7 @@ import re
 import typing as t
 
 from ...server.engine_role import ROLE, Registration
-from ...server.metrics import RaftGroupView
+from ...server.metrics import has_quorum
 from .raft_status import DATA, METADATA, OFFSET, Status
 
 INTERNAL, UNAVAILABLE = "13", "14"  # the gRPC statuses of a rejection, and of a call without an answer
@@ -65,12 +65,8 @@ def choose_member(demand: Demand, statuses: t.Mapping[str, Status], known_applie
     if known_applied is not None:
         return best if applied >= known_applied else None
     is_complete = all((view.last_log or 0) <= applied for view in views.values())
-    return best if is_complete and _is_majority(views[best], views.values()) else None
-
-
-def _is_majority(own: RaftGroupView, answering: t.Iterable[RaftGroupView]) -> bool:
-    ids = {view.id for view in answering}
-    return all(2 * len(voters & ids) > len(voters) for voters in own.voters)
+    answering = {view.id for view in views.values() if view.id is not None}
+    return best if is_complete and has_quorum(views[best].voters, answering) else None
 
 
 def has_finished_starting(member: Registration, now: float) -> bool:

@@ -16,7 +16,7 @@ from dataclasses import replace
 from functools import partial
 
 from ...base.aliases import Object
-from ...base.errors import Conflict, Forbidden, InvalidObject, Refused, TimedOut, end_sentence
+from ...base.errors import Conflict, Forbidden, InvalidObject, TimedOut, end_sentence
 from ...base.timing import STUCK_TIMEOUT_SECONDS
 from ...base.wait import describe_wait
 from ...cluster import history
@@ -142,7 +142,7 @@ def switch_image(ctx: ModuleContext, broker: Broker) -> bool:
     """Restart the server with the template's image. Return False if the pod must be replaced after all."""
     if broker.pod and broker.is_ready:
         revision = broker.statefulset["status"]["updateRevision"]
-        with contextlib.suppress(Conflict, Forbidden, InvalidObject, Refused):
+        with contextlib.suppress(Conflict, Forbidden, InvalidObject):
             image_switch.switch_image(ctx.kube, broker.pod, broker.container["image"], revision)
             return True
     return False
@@ -152,7 +152,4 @@ def _read_running_template(ctx: ModuleContext, broker: Broker) -> Object | None:
     """Return the pod template from which the broker's pod was created; None if its revision is gone."""
     name = (broker.pod or {}).get("metadata", {}).get("labels", {}).get(REVISION_LABEL)
     revisions = ctx.kube.list_objects("ControllerRevision", ctx.namespace).items
-    for revision in history.list_owned_revisions(revisions, broker.statefulset):
-        if revision["metadata"]["name"] == name:
-            return history.get_revision_template(revision)
-    return None
+    return history.index_revision_templates(revisions, broker.statefulset).get(name)

@@ -8,10 +8,10 @@ import typing as t
 
 from ...base.aliases import Object
 from ...base.errors import Refused
+from ...server.metrics import has_quorum
 from ...server.shards import format_topics
 from .. import scheduling, shard_loss
 from ..model import Health, Observation, Reason
-from ..raft import has_quorum
 from ..shard_loss import NO_SHARDS, ShardPlacement
 from . import drain, spread
 from .drain import MemberMove, NodeLayout

@@ -20,8 +20,9 @@ from ...cluster.members import (
 )
 from ...cluster.model import Health, Member, Observation, StatefulSetView
 from ...cluster.pvc_findings import needs_remount_to_resize
-from ...cluster.raft import get_leader_status_by_group, has_quorum, is_following_leader
+from ...cluster.raft import get_leader_status_by_group, is_following_leader
 from ...engine.model import Stability
+from ...server.metrics import has_quorum
 
 
 def can_keep_waiting_for_restart(earlier: Observation, current: Observation, ordinal: int) -> bool:

@@ -44,8 +44,7 @@ class ImageSwitches:
         }
         if untested := [pod for pod in pods.values() if _build_key(pod, sts) not in self._can_switch]:
             revisions = self._ctx.kube.list_objects("ControllerRevision", self._ctx.namespace).items
-            owned = history.list_owned_revisions(revisions, {"metadata": {"uid": sts.uid}})
-            templates = {each["metadata"]["name"]: history.get_revision_template(each) for each in owned}
+            templates = history.index_revision_templates(revisions, {"metadata": {"uid": sts.uid}})
             for pod in untested:
                 self._can_switch[_build_key(pod, sts)] = self._test(pod, sts, templates)
         return frozenset(ordinal for ordinal, pod in pods.items() if self._can_switch[_build_key(pod, sts)])

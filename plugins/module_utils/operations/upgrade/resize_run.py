@@ -59,12 +59,8 @@ def resize_pods_in_place(ctx: ModuleContext, statefulset: Object) -> Object:
     ):
         return {}
 
-    revisions = history.list_owned_revisions(
-        ctx.kube.list_objects("ControllerRevision", ctx.namespace).items, statefulset
-    )
-    template_by_revision = {
-        revision["metadata"]["name"]: history.get_revision_template(revision) for revision in revisions
-    }
+    revisions = ctx.kube.list_objects("ControllerRevision", ctx.namespace).items
+    template_by_revision = history.index_revision_templates(revisions, statefulset)
     resizable_revisions = {
         name
         for name, old_template in template_by_revision.items()

@@ -32,12 +32,12 @@ from ....cluster.names import (
     KEY_PREFIX,
     get_bootstrap_replica_count,
 )
-from ....cluster.raft import has_quorum
 from ....engine import empty_start
 from ....k8s.objects import get_annotations
 from ....render import config
 from ....render.preserved_settings import ConfigFiles, parse_config
 from ....server import toml, versions
+from ....server.metrics import has_quorum
 from ....server.profiles import Profile
 
 UNFINISHED_JOIN_CODES = ("voter_missing", "not_voter", "membership_changing")
