@@ -13,7 +13,7 @@ from . import defaults, protocol
 from .mqtt_records import encode_string
 from .profiles import Profile
 from .protocol import GrpcCall, MalformedReply
-from .shards import DELAYED_MESSAGE_TIMERS, LAST_WILLS, RETAINED_MESSAGES, WILL_TIMERS, ByteReader
+from .shards import DELAYED_MESSAGE_TIMERS, LAST_WILLS, RETAINED_MESSAGES, WILL_TIMERS, ByteReader, skip_tenant_listeners
 
 ROLE = "engine"
 # The members' duty acts only while this key has the value ON_BROKER.
@@ -54,8 +54,16 @@ class Registration(t.NamedTuple):
 def decode_registration(record: bytes) -> Registration:
     """Decode a node's record.
 
-    :raises MalformedReply: the record does not have exactly the format of RobustMQ 0.4.10 and 0.4.11.
+    :raises MalformedReply: the record has neither the exact format of RobustMQ 0.4.10 and 0.4.11, nor that of
+        the main branch after them.
     """
+    try:
+        return _decode_registration(record, has_tenant_listeners=False)
+    except MalformedReply:
+        return _decode_registration(record, has_tenant_listeners=True)
+
+
+def _decode_registration(record: bytes, has_tenant_listeners: bool) -> Registration:
     reader = ByteReader(record)
 
     def read_strings(count: int) -> tuple[str, ...]:
@@ -64,12 +72,14 @@ def decode_registration(record: bytes) -> Registration:
     roles = read_strings(reader.read_integer(8))
     other_fields = record[reader.position :]
     read_strings(11)  # the listeners' addresses
+    if has_tenant_listeners:
+        skip_tenant_listeners(reader)
     node_id = reader.read_integer(8)
     engine_address = read_strings(4)[-1]  # it follows the host, and the gRPC and HTTP addresses
     reader.read_bytes(8)  # the time of the start
     registered_at = reader.read_integer(8)
     read_strings(reader.read_integer(8))  # the data folders
-    if not reader.is_at_end():
+    if not (node_id and reader.is_at_end()):
         raise MalformedReply(
             "The member returned a node's registration in a format that this collection cannot read."
         )

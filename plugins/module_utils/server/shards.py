@@ -216,14 +216,23 @@ def _read_roles(reader: ByteReader) -> list[str]:
     return [reader.read_string() for _index in range(reader.read_integer(8))]
 
 
+def skip_tenant_listeners(reader: ByteReader) -> None:
+    """Read the list of tenants and addresses that releases after 0.4.11 have in front of a node's id."""
+    for _index in range(2 * reader.read_integer(8)):
+        reader.read_string()
+
+
 def _read_id_and_host(record: bytes, reader: ByteReader) -> tuple[int, str]:
     # The listeners' addresses, whose number depends on the release, precede the id, host and gRPC address.
     while True:
-        rest = ByteReader(record, reader.position)
-        with contextlib.suppress(MalformedReply):
-            node_id, host = rest.read_integer(8), rest.read_string()
-            if node_id and host and host in rest.read_string():
-                return node_id, host
+        for has_tenant_listeners in (True, False):
+            rest = ByteReader(record, reader.position)
+            with contextlib.suppress(MalformedReply):
+                if has_tenant_listeners:
+                    skip_tenant_listeners(rest)
+                node_id, host = rest.read_integer(8), rest.read_string()
+                if node_id and host and host in rest.read_string():
+                    return node_id, host
         reader.read_string()
 
 

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use serde::Serialize;
 
 /// The names of all faults. README.md describes their effects.
-pub const KINDS: [&str; 17] = [
+pub const KINDS: [&str; 18] = [
     "deadlock",
     "peers_lost",
     "disk_full",
@@ -28,6 +28,7 @@ pub const KINDS: [&str; 17] = [
     "crash",
     "other_message_keys",
     "migrates_messages",
+    "other_node_record",
     "replaces_pointer",
     "clock_ahead",
 ];

@@ -8,7 +8,7 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use prost::Message;
-use tonic::Status;
+use tonic::{Code, Status};
 
 use crate::peer::Peer;
 
@@ -43,6 +43,7 @@ impl MetaClient {
                     self.kept.lock().unwrap().insert(path, (index, peer));
                     return Ok(reply);
                 }
+                Err(status) if status.code() == Code::DataLoss => return Err(status),
                 Err(status) => error = status,
             }
         }

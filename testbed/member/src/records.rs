@@ -154,16 +154,22 @@ impl RecordCache {
 /// A record whose fields this program understands.
 pub trait Record: Serialize + DeserializeOwned {
     const KIND: Kind;
+    /// If true, a stored record that does not decode counts as missing.
+    const SKIPS_UNREADABLE: bool = false;
 
     fn name(&self) -> String;
 }
 
 pub fn all<R: Record>(app: &App) -> Result<Vec<R>, Status> {
-    R::KIND.list(app, "")?.iter().map(|bytes| decode(bytes)).collect()
+    R::KIND.list(app, "")?.iter().filter_map(|bytes| decode_stored(bytes)).collect()
 }
 
 pub fn find<R: Record>(app: &App, name: &str) -> Result<Option<R>, Status> {
-    R::KIND.get(app, name)?.map(|bytes| decode(&bytes)).transpose()
+    R::KIND.get(app, name)?.and_then(|bytes| decode_stored(&bytes)).transpose()
+}
+
+fn decode_stored<R: Record>(bytes: &[u8]) -> Option<Result<R, Status>> {
+    Some(decode(bytes)).filter(|decoded| decoded.is_ok() || !R::SKIPS_UNREADABLE)
 }
 
 pub fn row<R: Record>(record: &R) -> Result<(String, String), Status> {

@@ -13,6 +13,7 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 use tracing_subscriber::EnvFilter;
 
 use crate::app::App;
+use crate::engine::tenant_listeners::TenantListeners;
 use crate::faults::Faults;
 use crate::gate::{BlockableListener, RemoteAddress};
 use crate::settings::{self, Environment, Roles, Settings, Shape};
@@ -29,6 +30,7 @@ pub fn fault(args: &[String]) -> Result<String, String> {
 pub fn serve(args: &[String]) -> Result<(), String> {
     let env = Environment::read()?;
     let faults = Arc::new(Faults::parse(&env.fault)?);
+    TenantListeners::set_in_record(faults.is_active("other_node_record"));
     let panics_on_bad_config = env.shape != Shape::Contract;
     let settings = match Settings::read(args, env) {
         // RobustMQ panics on an invalid configuration, which gives exit code 101.

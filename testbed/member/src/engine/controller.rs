@@ -65,7 +65,8 @@ async fn edit_segments(app: &App, edit: impl Fn(&mut Segment, &[EngineNode], &[S
 /// Returns the names of the unavailable shards that the sender now leads again.
 pub async fn heartbeat(app: Arc<App>, request: BytesReply) -> Result<BytesReply, Status> {
     check_leader(&app)?;
-    let Heartbeat { mut node, is_first, proposals } = decode(&request.value)?;
+    let Heartbeat { mut node, is_first, proposals } =
+        decode(&request.value).map_err(|error| Status::data_loss(error.message()))?;
     let mut heartbeats = app.engine.heartbeats.lock().await;
     heartbeats.insert(node.id, Instant::now());
     let known = records::find::<EngineNode>(&app, &node.id.to_string())?;

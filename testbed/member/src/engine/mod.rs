@@ -9,6 +9,7 @@ pub mod model;
 mod placement;
 pub mod replica;
 mod store;
+pub mod tenant_listeners;
 pub mod topics;
 
 use std::collections::HashMap;

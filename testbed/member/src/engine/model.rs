@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use super::tenant_listeners::TenantListeners;
 use crate::records::{Kind, Record};
 
 /// A registered member or broker.
@@ -16,6 +17,7 @@ pub struct EngineNode {
     pub roles: Vec<String>,
     /// The MQTT, NATS and Kafka listeners. Only a broker sets any: the first two, for gRPC and MQTT.
     pub client_addresses: [String; 11],
+    pub tenant_listeners: TenantListeners,
     pub id: u64,
     pub ip: String,
     pub grpc_address: String,
@@ -134,6 +136,7 @@ impl Segment {
 
 impl Record for EngineNode {
     const KIND: Kind = Kind::NODE;
+    const SKIPS_UNREADABLE: bool = true;
 
     fn name(&self) -> String {
         self.id.to_string()

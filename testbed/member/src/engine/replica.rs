@@ -7,7 +7,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use tonic::Status;
+use tonic::{Code, Status};
 
 use super::controller::Heartbeat;
 use super::model::{EngineNode, Segment, SegmentStatus};
@@ -70,6 +70,9 @@ pub async fn start(app: Arc<App>) -> Result<(), String> {
     let registration = loop {
         match send_heartbeat(&app, &node, true).await {
             Ok(reply) => break reply,
+            Err(status) if status.code() == Code::DataLoss => {
+                return Err(format!("the leader cannot read this node's record: {}", status.message()));
+            }
             Err(_) => tokio::time::sleep(RETRY_INTERVAL).await,
         }
     };

@@ -131,16 +131,24 @@ def test_member_keeps_the_role_without_the_key_without_another_engine_or_as_a_br
     assert not leader.registered
 
 
+@pytest.mark.parametrize("tenants", [[], ["member"], ["a", "b", "c"]])
+def test_registration_of_the_main_branch_loses_only_its_engine_role(leader, duty, tenants):
+    leader.own = [build_record(tenants=tenants)]
+    duty.tick()
+    assert not duty.problem and leader.own == [build_record(roles=["meta"], tenants=tenants)]
+
+
 @pytest.mark.parametrize(
     "record",
     [
         build_record(listeners=10),
         build_record(listeners=12),
+        build_record(listeners=12, tenants=["a"]),
         build_record() + b"\0",
         build_record()[:-1],
         b"\xff" * 40,
     ],
-    ids=["older", "newer", "longer", "shorter", "huge count"],
+    ids=["older", "newer", "newer with tenants", "longer", "shorter", "huge count"],
 )
 def test_registration_of_an_unknown_format_is_never_rewritten(leader, duty, record):
     leader.own = [record]

@@ -17,7 +17,17 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from tests.integration.support.members.broker_records import NO, YES, encode_bincode
 
 
-@pytest.mark.parametrize("listeners", [["host:1883"] * 6, ["host:1883"] * 11, ["host:1228", *[""] * 10]])
+@pytest.mark.parametrize(
+    "listeners",
+    [
+        ["host:1883"] * 6,
+        ["host:1883"] * 11,
+        ["host:1228", *[""] * 10],
+        [*["host:1883"] * 11, 0],
+        [*["host:1883"] * 11, 1, "host", "host:9092"],
+        [*["host:1883"] * 11, 2, "a", "host:9092", "b", "host:9093"],
+    ],
+)
 def test_broker_registration_decodes_to_its_id_and_host_with_any_number_of_listeners(listeners):
     record = encode_bincode(2, "broker", "engine", *listeners, 102, "host", "host:1228")
     assert shards.decode_broker(record) == (102, "host")
