@@ -22,6 +22,7 @@ action_groups:
     - pc_history
     - pc_monitoring
     - pc_mqtt_users
+    - pc_offline_upgrade
     - pc_partition_step
     - pc_pause
     - pc_placement
@@ -48,6 +49,7 @@ action_groups:
     - pc_hibernate
     - pc_monitoring
     - pc_mqtt_users
+    - pc_offline_upgrade
     - pc_partition_step
     - pc_pvc_grow
     - pc_recover
@@ -64,6 +66,7 @@ action_groups:
     - pc_drill
     - pc_fence
     - pc_gather
+    - pc_offline_upgrade
     - pc_recover
     - pc_replace_member
     - pc_restore
@@ -97,6 +100,8 @@ plugin_routing:
     pc_monitoring:
       action_plugin: robustmq.placement_center.pc_history
     pc_mqtt_users:
+      action_plugin: robustmq.placement_center.pc_partition_step
+    pc_offline_upgrade:
       action_plugin: robustmq.placement_center.pc_partition_step
     pc_pause:
       action_plugin: robustmq.placement_center.pc_history

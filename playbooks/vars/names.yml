@@ -144,6 +144,7 @@ broker_signing_key_file: >-
   else omit }}
 broker_discard_messages: "{{ pc_discard_messages | default('') | robustmq.placement_center.structured(omit) }}"
 broker_node_off: "{{ pc_node_off | default('') | robustmq.placement_center.given(omit) }}"
+broker_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | string | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
 
 config_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 config_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
@@ -399,17 +400,40 @@ restore_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | string | expanduser
 rollback_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 rollback_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
 rollback_profile: "{{ pc_profile | default('') | robustmq.placement_center.given('auto') }}"
+rollback_confirm: "{{ pc_confirm | default('') | robustmq.placement_center.given(omit) }}"
 rollback_stable_seconds: "{{ pc_stable_seconds | default('') | robustmq.placement_center.given(omit) }}"
 rollback_step_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_center.given(omit) }}"
 rollback_wait_patience: "{{ pc_wait_patience | default('') | robustmq.placement_center.given(omit) }}"
 rollback_max_lag: "{{ pc_max_lag | default('') | robustmq.placement_center.given(omit) }}"
 rollback_min_free_percent: "{{ pc_min_free_percent | default('') | robustmq.placement_center.given(omit) }}"
+rollback_update_broker: "{{ pc_update_broker | default('') | robustmq.placement_center.given(false) }}"
 rollback_in_place: "{{ pc_in_place | default('') | robustmq.placement_center.given(true) }}"
+rollback_bring_image: "{{ pc_bring_image | default('') | robustmq.placement_center.given(true) }}"
+rollback_image_timeout: "{{ pc_image_timeout | default('') | robustmq.placement_center.given(omit) }}"
 rollback_write_probe: "{{ pc_write_probe | default('') | robustmq.placement_center.given(true) }}"
 rollback_mqtt_secret: "{{ pc_mqtt_secret | default('') | robustmq.placement_center.given(omit) }}"
 rollback_rest_partition: "{{ pc_guard | default('') | robustmq.placement_center.given(false) | ternary(1, 0) }}"
 rollback_revision: "{{ pc_revision | default('') | robustmq.placement_center.given }}"
 rollback_unfinished_only: "{{ pc_unfinished_only | default('') | robustmq.placement_center.given(false) }}"
+rollback_method: "{{ pc_backup_method | default('') | robustmq.placement_center.given(omit) }}"
+rollback_snapshot_class: "{{ pc_snapshot_class | default('') | robustmq.placement_center.given(omit) }}"
+rollback_include_secrets: >-
+  {{ pc_backup_include_secrets | default('') | robustmq.placement_center.given(true) if pc_backup_include_secrets | default('')
+  | robustmq.placement_center.given(true) == pc_backup_include_secrets | default('') | robustmq.placement_center.given(false) else
+  omit }}
+rollback_signing_key_file: >-
+  {{ [pc_shared_here, pc_backup_signing_key_file | string | expanduser] | path_join if pc_backup_signing_key_file | default('')
+  else omit }}
+rollback_repository: "{{ pc_backup_repository | default('') | robustmq.placement_center.given }}"
+rollback_secret: "{{ pc_backup_secret | default('') | robustmq.placement_center.given }}"
+rollback_service_account: "{{ pc_backup_service_account | default('') | robustmq.placement_center.given(omit) }}"
+rollback_ca: "{{ pc_shared_ca }}"
+rollback_source: "{{ pc_backup_source | default('') | robustmq.placement_center.given(omit) }}"
+rollback_grade_c: "{{ pc_grade_c | default('') | robustmq.placement_center.given(false) }}"
+rollback_restic_image: "{{ pc_restic_image | default('') | robustmq.placement_center.given(omit) }}"
+rollback_rclone_image: "{{ pc_rclone_image | default('') | robustmq.placement_center.given(omit) }}"
+rollback_mover_resources: "{{ pc_mover_resources | default('') | robustmq.placement_center.structured({}) }}"
+rollback_scratch: "{{ pc_drill_namespace | default('') | robustmq.placement_center.given }}"
 rollback_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | string | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
 rollback_evidence: "{{ pc_evidence | default('') | robustmq.placement_center.given(true) }}"
 rollback_evidence_dest: "{{ [pc_shared_here, pc_evidence_dest | string | expanduser] | path_join if pc_evidence_dest | default('') else '' }}"
@@ -532,11 +556,13 @@ upgrade_env: "{{ pc_env | default('') | robustmq.placement_center.structured({})
 upgrade_grace_period: "{{ pc_grace_period | default('') | robustmq.placement_center.given(omit) }}"
 upgrade_pre_stop: "{{ pc_pre_stop | default('') | robustmq.placement_center.structured(omit) }}"
 upgrade_force: "{{ pc_force | default('') | robustmq.placement_center.given(false) }}"
+upgrade_confirm: "{{ pc_confirm | default('') | robustmq.placement_center.given(omit) }}"
 upgrade_stable_seconds: "{{ pc_stable_seconds | default('') | robustmq.placement_center.given(omit) }}"
 upgrade_step_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_center.given(omit) }}"
 upgrade_wait_patience: "{{ pc_wait_patience | default('') | robustmq.placement_center.given(omit) }}"
 upgrade_max_lag: "{{ pc_max_lag | default('') | robustmq.placement_center.given(omit) }}"
 upgrade_min_free_percent: "{{ pc_min_free_percent | default('') | robustmq.placement_center.given(0) }}"
+upgrade_update_broker: "{{ pc_update_broker | default('') | robustmq.placement_center.given(false) }}"
 upgrade_canary: "{{ pc_canary | default('') | robustmq.placement_center.given(false) }}"
 upgrade_order: "{{ pc_order | default('') | robustmq.placement_center.given('auto') }}"
 upgrade_in_place: "{{ pc_in_place | default('') | robustmq.placement_center.given(true) }}"
@@ -548,11 +574,27 @@ upgrade_write_probe: "{{ pc_write_probe | default('') | robustmq.placement_cente
 upgrade_mqtt_secret: "{{ pc_mqtt_secret | default('') | robustmq.placement_center.given(omit) }}"
 upgrade_max_write_gap_ms: "{{ pc_max_write_gap_ms | default('') | robustmq.placement_center.given(omit) }}"
 upgrade_rest_partition: "{{ pc_guard | default('') | robustmq.placement_center.given(false) | ternary(1, 0) }}"
+upgrade_method: "{{ pc_backup_method | default('') | robustmq.placement_center.given(omit) }}"
+upgrade_snapshot_class: "{{ pc_snapshot_class | default('') | robustmq.placement_center.given(omit) }}"
+upgrade_include_secrets: >-
+  {{ pc_backup_include_secrets | default('') | robustmq.placement_center.given(true) if pc_backup_include_secrets | default('')
+  | robustmq.placement_center.given(true) == pc_backup_include_secrets | default('') | robustmq.placement_center.given(false) else
+  omit }}
 upgrade_signing_key_file: >-
   {{ [pc_shared_here, pc_backup_signing_key_file | string | expanduser] | path_join if pc_backup_signing_key_file | default('')
   else omit }}
 upgrade_backup_max_age: "{{ pc_backup_max_age | default('') | robustmq.placement_center.given(omit) }}"
 upgrade_proof_max_age: "{{ pc_proof_max_age | default('') | robustmq.placement_center.given(omit) }}"
+upgrade_repository: "{{ pc_backup_repository | default('') | robustmq.placement_center.given }}"
+upgrade_secret: "{{ pc_backup_secret | default('') | robustmq.placement_center.given }}"
+upgrade_service_account: "{{ pc_backup_service_account | default('') | robustmq.placement_center.given(omit) }}"
+upgrade_ca: "{{ pc_shared_ca }}"
+upgrade_source: "{{ pc_backup_source | default('') | robustmq.placement_center.given(omit) }}"
+upgrade_grade_c: "{{ pc_grade_c | default('') | robustmq.placement_center.given(false) }}"
+upgrade_restic_image: "{{ pc_restic_image | default('') | robustmq.placement_center.given(omit) }}"
+upgrade_rclone_image: "{{ pc_rclone_image | default('') | robustmq.placement_center.given(omit) }}"
+upgrade_mover_resources: "{{ pc_mover_resources | default('') | robustmq.placement_center.structured({}) }}"
+upgrade_scratch: "{{ pc_drill_namespace | default('') | robustmq.placement_center.given }}"
 upgrade_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | string | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
 upgrade_evidence: "{{ pc_evidence | default('') | robustmq.placement_center.given(true) }}"
 upgrade_evidence_dest: "{{ [pc_shared_here, pc_evidence_dest | string | expanduser] | path_join if pc_evidence_dest | default('') else '' }}"

@@ -124,6 +124,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+state:
+  description: V(canary), V(paused) or V(unfinished) if some members have yet to get the pod template of an
+    earlier update. The task leaves that update as it is.
+  type: str
+  returned: while an update is unfinished
 actions:
   description: The action taken on each object, in order. In check mode, the action that would be taken.
   type: list

@@ -20,6 +20,7 @@ extends_documentation_fragment:
   - robustmq.placement_center.progress
   - robustmq.placement_center.labels
   - robustmq.placement_center.attributes
+  - robustmq.placement_center.receipt
 attributes:
   diff_mode:
     support: full
@@ -146,6 +147,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+broker_restart:
+  description: The broker's C(image_before) and C(image), the clients' C(outage_seconds), its C(cause), and
+    the C(receipt_path).
+  type: dict
+  returned: when the managed broker has restarted
 state:
   description: V(done), or V(planned) in check mode.
   type: str
@@ -215,6 +221,7 @@ SPEC: dict[str, t.Any] = {
     "signing_key_file": {"type": "path"},
     "discard_messages": {"type": "list", "elements": "str", "default": []},
     "node_off": {"type": "str", "default": ""},
+    "receipt_dest": {"type": "path"},
     "progress_file": {"type": "path"},
     **STEP_TIMEOUT_SPEC,
     **LABELS_SPEC,

@@ -11,8 +11,8 @@ short_description: List the revisions of a placement-center cluster and the memb
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (!UNKNOWN)
 description:
-  - Reads the StatefulSet, its pods and its ControllerRevisions in three parallel requests. Changes nothing
-    and does not contact the members.
+  - Reads the StatefulSet, its pods, its ControllerRevisions and the receipts. Changes nothing and does not
+    contact the members. Warns if a member or the managed broker does not have the latest image.
   - Kubernetes keeps C(spec.revisionHistoryLimit) old revisions, ten by default. A revision that is used again
     gets the highest number and is listed only once.
 extends_documentation_fragment:
@@ -108,6 +108,15 @@ members:
     phase: {description: "The pod's phase, or V(Terminating) or V(Missing).", type: str, returned: success}
   sample: [{"ordinal": 2, "name": "placement-center-2", "ready": true, "age": "4m", "version": "v0.4.11",
             "revision": "placement-center-7c9f", "phase": "Running"}]
+operations:
+  description: The stored receipts (operation records), newest first. C(outage_seconds) and C(cause) belong to
+    a restart of the broker.
+  type: list
+  elements: dict
+  returned: success
+  version_added: 0.8.0
+  sample: [{"operation": "broker", "started": "2026-01-01T00:00:00.000Z", "state": "done", "user": "awx",
+            "image": "ghcr.io/robustmq/robustmq:v0.4.11", "outage_seconds": 5.9, "cause": "new image"}]
 partition:
   description: The StatefulSet's partition. Members with a lower ordinal keep their revision when the pod
     template changes.

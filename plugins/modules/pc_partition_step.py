@@ -27,6 +27,7 @@ extends_documentation_fragment:
   - robustmq.placement_center.cluster
   - robustmq.placement_center.labels
   - robustmq.placement_center.attributes
+  - robustmq.placement_center.release
   - robustmq.placement_center.lag
   - robustmq.placement_center.steps
   - robustmq.placement_center.free_space
@@ -49,6 +50,12 @@ options:
       kept the cluster's Lease. This task takes that Lease over.
     type: str
     default: ""
+  planned_image:
+    description: In check mode, the image that M(robustmq.placement_center.pc_stage) would have staged. The
+      plan of O(update_broker) uses it.
+    type: str
+    default: ""
+    version_added: 0.8.0
   to:
     description:
       - How far to take the update.
@@ -92,6 +99,7 @@ receipt:
   returned: always
   contains:
     operation: {description: Name of the operation., type: str}
+    user: {description: The Kubernetes user who ran the operation., type: str}
     started: {description: When the operation started., type: str}
     ended: {description: When the operation ended., type: str}
     seconds: {description: "Duration of the operation, in seconds.", type: float}
@@ -154,6 +162,11 @@ receipt:
           the step. It is null if there were none.
       type: list
       elements: dict
+broker_restart:
+  description: The broker's C(image_before) and C(image), the clients' C(outage_seconds), its C(cause), and
+    the C(receipt_path).
+  type: dict
+  returned: when the managed broker has restarted
 broker_failed_writes:
   description: How many messages the broker failed to store during the operation. Null if that is unknown.
   type: int
@@ -192,6 +205,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.m
 from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate.write_pause import (
     end_write_pause_before,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.broker_step import (
+    BROKER_STEP_SPEC,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.run import (
     ROLLOUT_SPEC,
 )
@@ -203,6 +219,8 @@ SPEC: dict[str, t.Any] = {
     "to": {"type": "str", "default": "next"},
     "in_place": {"type": "bool", "default": True},
     "lease_holder": {"type": "str", "default": ""},
+    "planned_image": {"type": "str", "default": ""},
+    **BROKER_STEP_SPEC,
     **ROLLOUT_SPEC,
     **LABELS_SPEC,
 }

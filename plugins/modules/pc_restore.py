@@ -235,37 +235,17 @@ refusals:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.base.timing import STABLE_SECONDS_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     OBJECT_DEFAULTS_SPEC,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_options import MOVER_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.restore.run import (
+    RESTORE_SPEC,
     restore_cluster,
 )
 
-SPEC: dict[str, t.Any] = {
-    "storage_class": {"type": "str", "default": ""},
-    "tls_secret": {"type": "str", "default": "", "no_log": False},
-    "ordinal": {"type": "int"},
-    "backup_id": {"type": "str", "default": ""},
-    "confirm_name": {"type": "str", "default": ""},
-    "confirm_id": {"type": "str", "default": ""},
-    "rollback": {"type": "bool", "default": False},
-    "on_failure": {"type": "str", "choices": ["hold", "rollback"], "default": "hold"},
-    "again": {"type": "bool", "default": False},
-    "admin_secret": {"type": "str", "default": "", "no_log": False},  # the Secret's name, not its content
-    "recovery": {"type": "bool", "default": False},
-    "clone": {"type": "bool", "default": False},
-    "agent_image": {"type": "str"},
-    "accept_unsigned": {"type": "bool", "default": False},
-    **STABLE_SECONDS_SPEC,
-    "receipt_dest": {"type": "path"},
-    **MOVER_SPEC,
-    **OBJECT_DEFAULTS_SPEC,
-}
+SPEC: dict[str, t.Any] = {**RESTORE_SPEC, **OBJECT_DEFAULTS_SPEC}
 
 
 def main() -> None:

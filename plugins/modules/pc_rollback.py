@@ -23,6 +23,8 @@ extends_documentation_fragment:
   - robustmq.placement_center.cluster
   - robustmq.placement_center.labels
   - robustmq.placement_center.attributes
+  - robustmq.placement_center.release
+  - robustmq.placement_center.release.offline
   - robustmq.placement_center.lag
   - robustmq.placement_center.steps
   - robustmq.placement_center.free_space
@@ -91,6 +93,16 @@ receipt:
   description: The operation record, with the duration and impact of each step.
   type: dict
   returned: always
+offline:
+  description: Whether the task changed nothing because of O(defer_offline). The other values are then
+    missing.
+  type: bool
+  returned: success
+broker_restart:
+  description: The broker's C(image_before) and C(image), the clients' C(outage_seconds), its C(cause), and
+    the C(receipt_path).
+  type: dict
+  returned: when the managed broker has restarted
 broker_failed_writes:
   description: How many messages the broker failed to store during the operation. Null if that is unknown.
   type: int
@@ -128,6 +140,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.rollback.run import (
     roll_back,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.broker_step import (
+    BROKER_STEP_SPEC,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.run import (
     ROLLOUT_SPEC,
 )
@@ -136,6 +151,8 @@ SPEC: dict[str, t.Any] = {
     "revision": {"type": "str"},
     "unfinished_only": {"type": "bool", "default": False},
     "in_place": {"type": "bool", "default": True},
+    "defer_offline": {"type": "bool", "default": False},
+    **BROKER_STEP_SPEC,
     **ROLLOUT_SPEC,
     **LABELS_SPEC,
 }

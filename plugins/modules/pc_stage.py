@@ -36,6 +36,7 @@ extends_documentation_fragment:
   - robustmq.placement_center.pods
   - robustmq.placement_center.signing_key
   - robustmq.placement_center.attributes
+  - robustmq.placement_center.release.offline
 options:
   template:
     description: A complete pod template, as M(robustmq.placement_center.pc_apply) returns it. Use it instead
@@ -176,6 +177,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+offline:
+  description: Whether the task changed nothing because of O(defer_offline). The other values are then
+    missing.
+  type: bool
+  returned: success
 staged:
   description: Digest of the staged pod template.
   type: str
@@ -242,6 +248,7 @@ SPEC: dict[str, t.Any] = {
     "force": {"type": "bool", "default": False},
     "bring_image": {"type": "bool", "default": True},
     "image_timeout": {"type": "int", "default": 300},
+    "defer_offline": {"type": "bool", "default": False},
     "keep_lease": {"type": "bool", "default": False},
     **MAX_LAG_SPEC,
     "min_free_percent": {"type": "int", "default": 0},

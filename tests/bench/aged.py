@@ -89,7 +89,8 @@ def age_servers(aged: AgedCluster, _options: argparse.Namespace) -> bool:
         return sum(unplanned.read_container(aged.cluster, pod)["restartCount"] for pod in PODS)
 
     before = count_restarts()  # on a busy machine, a new member may need a second start to join
-    aged_load.fill_key_buffers(aged.find_leader_ip("metadata_0"))
+    hosts = [pod["status"]["podIP"] for pod in aged.cluster.list_member_pods()]
+    aged_load.fill_key_buffers(aged.find_leader_ip("metadata_0"), hosts)
     aged.age(*PODS)
     aged_load.fill_broker_cache(aged.broker)
     count = count_restarts() - before

@@ -23,7 +23,7 @@ BLOCKS_PER_WRITE = 60
 CACHE_WRITES = 2400  # more than RocksDB's cache of 512 MiB holds
 BUFFERED_WRITES = 1000  # a column family keeps about this many in memory before it flushes them
 ROUND_WRITES, READ_GROUPS = 1200, 300
-KEPT_LOG_ENTRIES = 2800  # with the log hold. The other groups read past a log, so no large entry may stay.
+KEPT_LOG_ENTRIES = 2800  # about as many as the log hold keeps
 WRITER_COUNT = 3
 BATCH_SIZE = 30  # a follower that lags further could not receive its entries within raft's timeout
 BLOCK = os.urandom(BLOCK_BYTES // 32).hex() * 16  # compresses well, which limits the benchmark's disk use
@@ -68,10 +68,16 @@ def _name_group(number: int) -> bytes:
     return encode_field(1, TENANT) + encode_field(2, f"aged-{number}")
 
 
-def fill_key_buffers(leader: str) -> None:
+def fill_key_buffers(leader: str, hosts: t.Sequence[str]) -> None:
     """Fill the write buffers of the column family that has the keys, topics and users."""
     _write(leader, "metadata_0", BUFFERED_WRITES, lambda _: put_key(leader, "aged", BLOCK * BLOCKS_PER_WRITE))
-    _write(leader, "metadata_0", KEPT_LOG_ENTRIES, lambda _: put_key(leader, "aged", "small"))
+    # The other groups read past their own logs into this one, so large entries would slow all their writes.
+    last_large_index = read_metrics(leader)["metadata_0"]["last_log_index"]
+    while any(
+        (read_metrics(host)["metadata_0"]["purged"] or {"index": 0})["index"] < last_large_index
+        for host in hosts
+    ):
+        _write(leader, "metadata_0", 3 * BATCH_SIZE, lambda _: put_key(leader, "aged", "small"))
 
 
 def age_members(leader: str, hosts: t.Sequence[str], is_aged: t.Callable[[], bool]) -> None:

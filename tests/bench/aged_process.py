@@ -30,7 +30,7 @@ def measure(process: pathlib.Path, data: pathlib.Path) -> bool:
         return largest > 2 * MAX_WRITE_AHEAD_BYTES or samples[-1].write_ahead < largest - 2 * GIB
 
     print(f"idle: {measure_process(process, data)}", flush=True)
-    aged_load.fill_key_buffers(HOST)
+    aged_load.fill_key_buffers(HOST, [HOST])
     aged_load.age_members(HOST, [HOST], has_passed_cap)
     peak = Usage(*map(max, zip(*samples)))
     return report_result(

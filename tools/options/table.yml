@@ -517,10 +517,13 @@ variables:
       default: false
       description: Add a permanent finalizer to the PVCs, so that deleting a PVC never starts a member on an empty volume.
     pc_confirm:
-      roles: [backup, destroy, gather, recover, replace_member, restore, scale, wake]
+      roles: [backup, destroy, gather, recover, replace_member, restore, rollback, scale, upgrade, wake]
       type: str
       description: The cluster's name, as confirmation. Required if moving all raft leaders to one member would stop all writes.
       differences:
+        - roles: [rollback, upgrade]
+          description: The cluster's name, to accept the outage of an offline upgrade.
+          version_added: 0.8.0
         - roles: [backup]
           description: The cluster's name, as confirmation for deleting backups and kept volumes.
           version_added: 0.3.0
@@ -670,6 +673,13 @@ variables:
       description: Your own health checks. Each has a JMESPath condition in C(that) and a message in C(says).
 
   Upgrade, rollback and restart:
+    pc_update_broker:
+      roles: [rollback, upgrade]
+      type: bool
+      default: false
+      description: Give the managed broker the members' image once all members have it. That disconnects all MQTT clients.
+      version_added: 0.8.0
+
     pc_canary:
       roles: [upgrade]
       type: bool
@@ -693,14 +703,20 @@ variables:
         - roles: [rollback]
           description: If only the image changes, restart each server inside its pod.
     pc_bring_image:
-      roles: [upgrade]
+      roles: [rollback, upgrade]
       type: bool
       default: true
       description: Pull the new image on the members' nodes before changing anything.
+      differences:
+        - roles: [rollback]
+          version_added: 0.8.0
     pc_image_timeout:
-      roles: [upgrade]
+      roles: [rollback, upgrade]
       type: raw
       description: Seconds that pulling the image may take.
+      differences:
+        - roles: [rollback]
+          version_added: 0.8.0
     pc_allow_downgrade:
       roles: [upgrade]
       type: bool
@@ -903,17 +919,22 @@ variables:
 
   Backup:
     pc_backup_method:
-      roles: [backup]
+      roles: [backup, rollback, upgrade]
       option: method
       type: str
       description: >-
         Where the backup is stored. C(snapshot) uses VolumeSnapshots, and C(restic) uses a restic repository. If unset, C(restic) is
         used if a repository is set, and otherwise C(snapshot).
+      differences:
+        - roles: [rollback, upgrade]
+          version_added: 0.8.0
     pc_snapshot_class:
-      roles: [backup, fence, gather, recover, replace_member, scale]
+      roles: [backup, fence, gather, recover, replace_member, rollback, scale, upgrade]
       type: str
       description: The VolumeSnapshotClass for copying a volume. The default is the class of the volume's CSI driver.
       differences:
+        - roles: [rollback, upgrade]
+          version_added: 0.8.0
         - roles: [backup]
           default: ""
           description: The VolumeSnapshotClass. The default is the class of the volume's CSI driver.
@@ -927,7 +948,7 @@ variables:
       default: true
       description: Verify the backup by reading every file back and starting a server on the copy.
     pc_backup_include_secrets:
-      roles: [backup, broker]
+      roles: [backup, broker, rollback, upgrade]
       option: include_secrets
       type: bool
       description: >-
@@ -936,6 +957,8 @@ variables:
         applies, which is C(true) at first.
       version_added: 0.6.0
       differences:
+        - roles: [rollback, upgrade]
+          version_added: 0.8.0
         - roles: [broker]
           version_added: 0.7.0
     pc_allow_small:
@@ -980,12 +1003,14 @@ variables:
         only the plan is shown.
       version_added: 0.3.0
     pc_backup_signing_key_file:
-      roles: [backup, broker, drill, monitoring, recover, report, restore, status, upgrade]
+      roles: [backup, broker, drill, monitoring, recover, report, restore, rollback, status, upgrade]
       option: signing_key_file
       type: path
       description: File with the key that signed the backups. Needed if the key is not in the Secret C(NAME-backup-key).
       convert: path
       differences:
+        - roles: [rollback]
+          version_added: 0.8.0
         - roles: [broker]
           version_added: 0.5.0
         - roles: [report]
@@ -1027,12 +1052,15 @@ variables:
           description: Fail unless a restore test (C(drill)) passed within this many days. 0 turns the check off.
   restic repositories and data mover Jobs:
     pc_backup_repository:
-      roles: [backup, drill, restore, status]
+      roles: [backup, drill, restore, rollback, status, upgrade]
       option: repository
       type: str
       default: ""
       description: The restic repository. The default is the repository that the backup manifest names.
       differences:
+        - roles: [rollback, upgrade]
+          description: The restic repository for the backups of an offline upgrade.
+          version_added: 0.8.0
         - roles: [backup]
           description: The restic repository, for example C(s3:https://host/bucket) or C(pvc:PVC_NAME/folder).
         - roles: [status]
@@ -1045,61 +1073,83 @@ variables:
         The restic repository, for example ``s3:https://host/bucket`` or ``pvc:PVC_NAME/folder``. If it is unset, ``drill`` and
         ``restore`` use the repository that was recorded with the backup.
     pc_backup_secret:
-      roles: [backup, drill, restore]
+      roles: [backup, drill, restore, rollback, upgrade]
       option: secret
       type: str
       default: ""
       description: The Secret with RESTIC_PASSWORD and the repository's access keys. The default is C(NAME-backup).
       page_description: The Secret with ``RESTIC_PASSWORD`` and the repository's access keys.
       page_default: "``NAME-backup``"
+      differences:
+        - roles: [rollback, upgrade]
+          version_added: 0.8.0
     pc_backup_service_account:
-      roles: [backup, drill, restore]
+      roles: [backup, drill, restore, rollback, upgrade]
       option: service_account
       type: str
       description: The ServiceAccount of the pods that run restic, for workload identity. The default is the members' ServiceAccount.
       version_added: 0.2.0
       page_description: The ServiceAccount of the pods that run restic, for workload identity.
       page_default: the members' ServiceAccount
+      differences:
+        - roles: [rollback, upgrade]
+          version_added: 0.8.0
     pc_backup_ca:
-      roles: [backup, drill, restore]
+      roles: [backup, drill, restore, rollback, upgrade]
       option: ca
       type: str
       description: The CA certificate of the repository, as PEM text or as the path of a PEM file.
       value: "{{ pc_shared_ca }}"
+      differences:
+        - roles: [rollback, upgrade]
+          version_added: 0.8.0
     pc_backup_source:
-      roles: [backup]
+      roles: [backup, rollback, upgrade]
       option: source
       type: str
       description: >-
         What restic copies from. One of C(auto), C(snapshot), C(cold) (the member with the highest ordinal, stopped during the
         copy) or C(live).
+      differences:
+        - roles: [rollback, upgrade]
+          version_added: 0.8.0
     pc_grade_c:
-      roles: [backup]
+      roles: [backup, rollback, upgrade]
       type: bool
       default: false
       description: >-
         Allow restic to copy the files of a running member, which can change during the copy. Such a backup has grade C, the least
         consistent kind.
+      differences:
+        - roles: [rollback, upgrade]
+          version_added: 0.8.0
     pc_restic_image:
-      roles: [backup, drill, restore]
+      roles: [backup, drill, restore, rollback, upgrade]
       type: str
       description: The container image that provides restic.
+      differences:
+        - roles: [rollback, upgrade]
+          version_added: 0.8.0
     pc_rclone_image:
-      roles: [backup, drill, fence, gather, recover, replace_member, restore, scale]
+      roles: [backup, drill, fence, gather, recover, replace_member, restore, rollback, scale, upgrade]
       type: str
       description: The container image with rclone and a shell, for the pods that read volumes.
       differences:
+        - roles: [rollback, upgrade]
+          version_added: 0.8.0
         - roles: [backup, drill, restore]
           description: The container image that provides rclone, which hashes the files.
         - roles: [replace_member]
           description: The container image with rclone, which copies the files if the storage does not support snapshots.
       page_description: The container image with rclone and a shell, for pods that hash or copy files.
     pc_mover_resources:
-      roles: [backup, drill, fence, gather, recover, replace_member, restore, scale]
+      roles: [backup, drill, fence, gather, recover, replace_member, restore, rollback, scale, upgrade]
       type: dict
       description: Resource requests and limits of the pods that read volumes.
       if_unset: {}
       differences:
+        - roles: [rollback, upgrade]
+          version_added: 0.8.0
         - roles: [backup, drill, restore]
           default: {}
           description: Resource requests and limits of the restic and rclone pods.
@@ -1170,7 +1220,7 @@ variables:
       description: Upgrade the test cluster to this image, and check its records and messages again.
       version_added: 0.5.0
     pc_drill_namespace:
-      roles: [drill, recover]
+      roles: [drill, recover, rollback, upgrade]
       option: scratch
       type: str
       default: ""
@@ -1178,6 +1228,9 @@ variables:
         An existing namespace for the restore test, which is kept afterwards. By default, each test creates a namespace and deletes
         it.
       differences:
+        - roles: [rollback, upgrade]
+          description: An existing namespace in which an offline upgrade is rehearsed. By default, a namespace is created.
+          version_added: 0.8.0
         - roles: [recover]
           default: null
           description: An existing namespace in which the surviving member's copy is tested. By default, a namespace is created.
@@ -1347,7 +1400,7 @@ variables:
       default: screen
       description: The output format. C(screen) prints a table, and C(json) prints the result as JSON.
     pc_receipt_dest:
-      roles: [drain, expand, fence, gather, hibernate, recover, replace_member, restart, restore, rollback, scale, statefulset,
+      roles: [broker, drain, expand, fence, gather, hibernate, recover, replace_member, restart, restore, rollback, scale, statefulset,
               upgrade, wake]
       type: path
       description: >-
@@ -1355,6 +1408,8 @@ variables:
         is C(~/.local/state/robustmq-placement-center/receipts) (follows C($XDG_STATE_HOME)). If empty, no file is written.
       convert: path
       differences:
+        - roles: [broker]
+          version_added: 0.8.0
         - roles: [expand, replace_member, restore]
           type: str
         - roles: [fence, gather, hibernate, recover, scale, wake]
@@ -1623,7 +1678,7 @@ roles:
     description:
       - >-
         The most recently updated member is rolled back first. A pod that is stuck on a broken revision is replaced. The result is in
-        the variable C(rollback_steps).
+        the variable C(rollback_steps). If C(rollback_steps.offline) is true, C(rollback_offline) has that of the offline rollback.
       - >-
         If the rollback fails, or stops for any reason except a pause, the role collects a support bundle. The failure message gives
         the original error, followed by the path of the bundle.
@@ -1691,7 +1746,7 @@ roles:
     description:
       - >-
         Changes only the settings that you pass. If the role is interrupted, run it again to continue. The results are in the variables
-        C(upgrade_staged) and C(upgrade_steps).
+        C(upgrade_staged) and C(upgrade_steps). If C(upgrade_staged.offline) is true, C(upgrade_offline) has that of the offline upgrade.
       - >-
         If a step fails, or stops for any reason except a canary or a pause, the role collects a support bundle. The failure message
         gives the original error, followed by the path of the bundle.

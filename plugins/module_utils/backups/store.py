@@ -17,6 +17,7 @@ from ..cluster import names
 from ..copies.job_runner import JobRunner
 from ..k8s.client import Kube
 from ..records.journal import get_backup_id_of_unfinished_restore
+from ..records.manifest import Manifest
 from ..records.names import (
     BACKUP_ID_PATTERN,
     BACKUP_LABEL,
@@ -196,6 +197,14 @@ class BackupStore:
             patch = {"metadata": {"uid": configmap["metadata"]["uid"]}, "data": files}
             self.kube.merge_patch("ConfigMap", self.namespace, name, patch)
         return bool(configmap)
+
+    def list_usable_manifests(self) -> list[Manifest]:
+        """Return the manifests of the usable backups, newest first. Their signatures are not checked."""
+        backups = self.list_backups_from_configmaps()
+        usable = (
+            each.manifest for each in backups if not catalog.find_problem_code(each, None, needs_key=False)
+        )
+        return sorted(usable, key=lambda manifest: manifest.created, reverse=True)
 
     def list_backups_from_configmaps(self) -> list[StoredBackup]:
         """Return the backups whose manifests are stored in ConfigMaps, with unfinished backups first.

@@ -792,6 +792,14 @@ HINT_BY_CODE = {
         "To undo an upgrade, run ``robustmq.placement_center.rollback``. To downgrade anyway, set "
         "``pc_allow_downgrade=true``."
     ),
+    "offline_upgrade_needed": (
+        "Run the ``upgrade`` playbook with ``pc_image=IMAGE`` and ``pc_canary=false``. That run shows the"
+        " outage, and changes nothing until you confirm."
+    ),
+    "upgrade_unfinished": (
+        "Unless that run is still going, run the ``upgrade`` playbook with the same backup variables, "
+        "which finishes it. To undo the upgrade instead, run ``robustmq.placement_center.rollback``."
+    ),
     "storage_format_moved": (
         "Keep the current version, or deploy a new cluster and move the clients there."
     ),

@@ -35,7 +35,7 @@ from .messages import shared_subscriptions
 from .messages.placement import plan_placement
 from .messages.retention import plan_retention
 from .operation import BrokerOperation
-from .runtime import in_place, last_working, lifecycle
+from .runtime import in_place, last_working, lifecycle, outages
 from .runtime.image_change import approve_image, list_broker_protections
 from .runtime.pod import build_template, keeps_agent, require_broker
 from .runtime.precautions import Precautions, plan_precautions
@@ -207,7 +207,12 @@ class Deployment(BrokerOperation):
         ctx, members = self.ctx, self.members
         self._growth.grow_before_start(ctx)
         running = self._find_switchable_broker(prepared)
-        self._changes[-1].desired["metadata"]["annotations"][broker_names.RESTART_ANNOTATION] = ""
+        annotations = self._changes[-1].desired["metadata"]["annotations"]
+        annotations[broker_names.RESTART_ANNOTATION] = ""
+        if self._current:
+            annotations |= outages.build_stop_annotation(
+                self._current, self._describe_cause(self._current), ctx.kube.now()
+            )
         with lifecycle.scale_up_on_error(ctx, members, prepared):
             if running:
                 in_place.write_objects_keeping_pod(ctx, running, self._changes)
@@ -218,6 +223,11 @@ class Deployment(BrokerOperation):
             self._volume.carry_out(ctx)
             _set_login(ctx, members, self._login)
         lifecycle.start(ctx, members, prepared, is_in_place=bool(running))
+
+    def _describe_cause(self, current: Broker) -> str:
+        if current.container["image"] != self._desired.container["image"]:
+            return outages.NEW_IMAGE
+        return "new settings" if self._differing else outages.describe_running_operation(self.ctx)
 
     def _find_switchable_broker(self, prepared: lifecycle.PreparedStart) -> Broker | None:
         """Return the broker if it only needs a new image. The image's trial has chosen the duties by now."""

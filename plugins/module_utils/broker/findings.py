@@ -10,7 +10,7 @@ from ..base.aliases import Object
 from ..base.errors import PcError, Refused
 from ..cluster import broker_names
 from ..cluster.agent_status import build_volume_finding
-from ..cluster.history import has_unfinished_rollout
+from ..cluster.history import check_unfinished_rollout, has_unfinished_rollout
 from ..cluster.managed_broker import Broker, find_managed_broker
 from ..cluster.model import Reason
 from ..cluster.names import COLD_REPLICAS_ANNOTATION
@@ -187,6 +187,15 @@ def check_placement(members: Members, config: str, shards: t.Sequence[Shard]) ->
         *placement_findings.check_topics(shards, pods, placement_findings.MOVE_HINT),
         *placement_findings.check_system_topics(shards),
     ]
+
+
+def check_release(ctx: ModuleContext, profile: Profile, members: Object) -> list[Reason]:
+    """Return a warning unless the members and the managed broker all have the latest image."""
+    if unfinished := check_unfinished_rollout(members, profile):
+        return unfinished
+    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name) if has_message_storage(profile) else None
+    is_behind = broker and broker.container["image"] != profile.find_template_container(members)["image"]
+    return check_managed_broker(broker, members, profile) if broker and is_behind else []
 
 
 def add_warning_if_outdated(ctx: ModuleContext, result: Object) -> Object:

@@ -26,6 +26,7 @@ COLD_BACKUP_HINT = (
 POSTPONED_HINT = "Finish the unfinished operation first. This finding may then be gone."
 # Unlike a restore or a cold backup, these operations can continue only while the members accept writes.
 RESUMED_WITH_QUORUM_CODES = ("bootstrap_unfinished", "replacement_unfinished", "scale_unfinished")
+BLOCKING_OPERATION_CODES = ("restore_unfinished", "upgrade_unfinished")  # no other playbook can run meanwhile
 # A hint needs a playbook if it names one, or one of their variables.
 _PLAYBOOK_ADVICE_PATTERN = re.compile(r"playbook|robustmq\.placement_center\.|\bpc_\w|``[a-z_]+``")
 
@@ -33,12 +34,13 @@ _PLAYBOOK_ADVICE_PATTERN = re.compile(r"playbook|robustmq\.placement_center\.|\b
 def put_unfinished_operation_first(health: Health) -> Health:
     """Return a copy that starts with an unfinished operation, and advises no playbook that it would block.
 
-    A restore blocks every playbook. The other operations allow repairs, so their problems keep their hints.
+    A restore and an offline upgrade block every playbook. The other operations allow repairs, so their
+    problems keep their hints.
     """
     has_quorum = bool(health.groups) and all(group.writes_possible for group in health.groups)
     has_split_brain = any(reason.code in ("split_brain", "founded_apart") for reason in health.reasons)
-    operation = next((reason for reason in health.reasons if reason.code == "restore_unfinished"), None)
-    is_restore = operation is not None
+    operation = next((reason for reason in health.reasons if reason.code in BLOCKING_OPERATION_CODES), None)
+    blocks_all = operation is not None
     for reason in () if has_split_brain else health.reasons:
         if reason.hint == COLD_BACKUP_HINT or (has_quorum and reason.code in RESUMED_WITH_QUORUM_CODES):
             operation = operation or reason
@@ -47,7 +49,7 @@ def put_unfinished_operation_first(health: Health) -> Health:
     others = [reason for reason in health.reasons if reason is not operation]
     return replace(
         health,
-        reasons=(operation, *(postpone_playbook_hints(others) if is_restore else others)),
+        reasons=(operation, *(postpone_playbook_hints(others) if blocks_all else others)),
         concerns=postpone_playbook_hints(health.concerns),
     )
 

@@ -18,6 +18,7 @@ SERVICE_TYPES = ("ClusterIP", "NodePort", "LoadBalancer")
 
 BROKER_LABEL = f"{KEY_PREFIX}broker-of"  # the cluster's name
 RESTART_ANNOTATION = f"{KEY_PREFIX}broker-restart"  # the UID of the pod that must be replaced, if any
+STOPPED_ANNOTATION = f"{KEY_PREFIX}broker-stopped"  # a BrokerStop as JSON
 SUBSCRIBED_ANNOTATION = f"{KEY_PREFIX}broker-subscribed"  # the container that has the subscriptions
 OFFSETS_ANNOTATION = f"{KEY_PREFIX}broker-check-offsets"  # the volume may be older than the consumer offsets
 SIZE_ANNOTATION = f"{KEY_PREFIX}broker-size"  # the PVC size for which the server needs no restart

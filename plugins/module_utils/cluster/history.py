@@ -12,6 +12,7 @@ from ..k8s.objects import get_owner_uids
 from ..server.profiles import Profile
 from ..server.versions import parse_image_tag
 from . import report, views
+from .model import Reason
 from .names import FINISHED_ANNOTATION, STAGED_ANNOTATION, get_annotation
 
 MAX_SHOWN_VALUE_CHARS = 60  # a diff shows longer values as "..."
@@ -29,6 +30,18 @@ def has_unfinished_rollout(statefulset: Object) -> bool:
         and annotations.get(FINISHED_ANNOTATION) != staged
         and get_annotation(statefulset, "state") != "done"
     )
+
+
+def check_unfinished_rollout(statefulset: Object, profile: Profile) -> list[Reason]:
+    """Return a warning while an upgrade or a rollback is unfinished, such as after a canary."""
+    if not has_unfinished_rollout(statefulset):
+        return []
+    updated = statefulset.get("status", {}).get("updatedReplicas", 0)
+    text = (
+        f"An update is unfinished: {updated} of {statefulset['spec'].get('replicas', 1)} members run the"
+        f" latest pod template, which has image {profile.find_template_container(statefulset)['image']}."
+    )
+    return [Reason("revisions_differ", text)]
 
 
 def get_update_partition(statefulset: Object) -> int:

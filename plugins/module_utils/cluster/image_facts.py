@@ -11,6 +11,7 @@ import typing as t
 
 from ..base.aliases import Object
 from ..base.errors import Refused
+from ..base.reasons import get_hint
 from ..base.untrusted import try_parse_record
 from ..records.annotations import TrialRecord
 from ..records.names import TRIAL_ANNOTATION_PREFIX
@@ -18,7 +19,9 @@ from ..server import duties, versions
 from ..server.command import DUTY_BY_PROBE_SCRIPT
 from ..server.profiles import Profile
 
-UPGRADE, ROLLBACK = "upgrade", "rollback"  # the checks of a trial with two images
+# The checks of a trial with two images: both run in one cluster, the new one reads the old one's data, and
+# the old one reads the new one's.
+TOGETHER, UPGRADE, ROLLBACK = "together", "upgrade", "rollback"
 # These duties need at most the raft status and the raft keys, without which no playbook works either.
 _DUTIES_FOR_ANY_IMAGE = (duties.VOLUME_GUARD, duties.RECORD_GUARD, duties.MEMBER_SYNC)
 # The server's records carry no version, so these duties run only on releases whose formats are known.
@@ -121,6 +124,24 @@ class ImageFacts(t.NamedTuple):
         cause = forward.explain(UPGRADE) if forward else backward and backward.explain(ROLLBACK)
         text = f"Cannot run image {image} on the data of image {old_image}: {cause}"
         return [Refused("storage_format_moved", text)] if cause else []
+
+    def explain_conflict(self, image: str, other: str) -> str:
+        """Return a sentence if a trial has shown that only an offline upgrade leads between two images."""
+        records = filter(None, (self.find_record(image, other), self.find_record(other, image)))
+        causes = (each.explain(TOGETHER) for each in records if UPGRADE not in each.failures)
+        return next(filter(None, causes), "")
+
+    def check_rolling_update(
+        self, member_images: t.Collection[str], image: str, broker_images: t.Iterable[str] = ()
+    ) -> list[Refused]:
+        """Return an error if the image cannot run beside the servers, unless a member already has it."""
+        for old in () if image in member_images else sorted({*member_images, *broker_images}):
+            if cause := self.explain_conflict(image, old):
+                text = f"Image {image} keeps the data of image {old}, but cannot run beside it: {cause}"
+                return [
+                    Refused("offline_upgrade_needed", text, get_hint("offline_upgrade_needed", image=image))
+                ]
+        return []
 
     def check_version_change(
         self, data_images: t.Collection[str], image: str, allow_downgrade: bool, allow_unknown_version: bool

@@ -13,6 +13,7 @@ from ..k8s.objects import get_container_status
 from ..records.names import list_possible_broker_names
 from ..server.command import list_duties
 from ..server.duties import SUBSCRIPTIONS, VOLUME_GUARD
+from ..server.listeners import MQTT
 from ..server.profiles import find_server_container
 from . import broker_names, broker_service, views
 from .broker_names import BROKER_LABEL, CONTAINER, BrokerSettings, is_managed
@@ -49,6 +50,12 @@ class Broker:
     def has_startup_probe(self) -> bool:
         """Whether the pod template has the startup probe, which brokers of release 0.3.0 lack."""
         return "startupProbe" in self.container
+
+    @property
+    def has_closed_ports(self) -> bool:
+        """Whether the pod template is that of a start without clients."""
+        port = self.container.get("readinessProbe", {}).get("tcpSocket", {}).get("port")
+        return bool(port == MQTT.closed_port)
 
     @property
     def tls_secret(self) -> str:
@@ -193,10 +200,10 @@ def read_settings(kube: Kube, namespace: str, name: str) -> BrokerSettings:
     )
 
 
-def request_restart(kube: Kube, broker: Broker, **spec: int) -> None:
-    """Record that the broker's current pod must be replaced, and set these fields of its StatefulSet."""
+def request_restart(kube: Kube, broker: Broker, annotations: Object | None = None, **spec: int) -> None:
+    """Record that the broker's current pod must be replaced, and change its StatefulSet."""
     pod_uid = broker.pod["metadata"]["uid"] if broker.pod else ""
-    patch_statefulset(kube, broker, {broker_names.RESTART_ANNOTATION: pod_uid}, spec)
+    patch_statefulset(kube, broker, {broker_names.RESTART_ANNOTATION: pod_uid, **(annotations or {})}, spec)
 
 
 def patch_statefulset(kube: Kube, broker: Broker, annotations: Object, spec: Object) -> None:

@@ -10,9 +10,16 @@ import typing as t
 from ..base.aliases import Object
 from ..base.errors import Refused
 from ..base.untrusted import try_parse_record
+from ..k8s.objects import get_annotations
 from ..records.state_annotations import StoppedMember
 from .model import Member, Observation, Pod, Reason, StatefulSetView
-from .names import BOOTSTRAP_ANNOTATION, FENCED_ANNOTATION, HIBERNATION_ANNOTATION, SCALING_ANNOTATION
+from .names import (
+    BOOTSTRAP_ANNOTATION,
+    FENCED_ANNOTATION,
+    HIBERNATION_ANNOTATION,
+    OFFLINE_ANNOTATION,
+    SCALING_ANNOTATION,
+)
 from .views import parse_timestamp
 
 CRASH_LOOP_RUN_SECONDS = 10.0  # includes the kubelet's delay in reporting the next crash
@@ -157,6 +164,14 @@ def is_pod_running_at_ordinal(observation: Observation, ordinal: int) -> bool:
         and member.pod.container_running
         and not member.pod.terminating
     )
+
+
+def find_unfinished_offline_upgrade(statefulset: Object | None) -> Reason | None:
+    """Return the finding that blocks every operation until an offline upgrade has ended."""
+    if statefulset is None or OFFLINE_ANNOTATION not in get_annotations(statefulset):
+        return None
+    text = "An offline upgrade is running or was interrupted. MQTT clients cannot connect until it has ended."
+    return Reason("upgrade_unfinished", text)
 
 
 def check_unfinished_operations(annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:

@@ -45,6 +45,7 @@ RESTARTING_ANNOTATION = f"{KEY_PREFIX}restarting"
 SCALING_ANNOTATION, HIBERNATION_ANNOTATION, FENCED_ANNOTATION = (
     KEY_PREFIX + suffix for suffix in ("scaling", "asleep", "fenced")
 )
+OFFLINE_ANNOTATION = f"{KEY_PREFIX}offline-upgrade"  # an OfflineUpgradeRecord as JSON
 # While a cold backup has stopped a member: the number of replicas to go back to.
 COLD_REPLICAS_ANNOTATION = f"{KEY_PREFIX}cold-replicas"
 COLD_STRATEGY_ANNOTATION = f"{KEY_PREFIX}cold-strategy"  # a cold backup has replaced the strategy OnDelete

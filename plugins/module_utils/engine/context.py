@@ -71,6 +71,7 @@ class ModuleContext:
     warnings: list[str] = field(default_factory=list)  # from steps that several operations share
     # The broker's failed writes during each operation of this module run; None if a count is unknown.
     failed_write_counts: list[int | None] = field(default_factory=list)
+    broker_restarts: list[Object] = field(default_factory=list)  # of this module run, for its result
     # The locks of the running operations, innermost last: one operation may run another as a step.
     locks: list[Lock] = field(default_factory=list)
 
@@ -86,8 +87,15 @@ class ModuleContext:
 
     def with_check_mode(self, check_mode: bool) -> ModuleContext:
         """Return this context in or out of check mode. Both share the API client, lock and warnings."""
-        other = replace(self, check_mode=check_mode)
-        shared = ("kube", "profile", "object_defaults")
+        return self._derive(check_mode=check_mode)
+
+    def with_params(self, **params: t.Any) -> ModuleContext:
+        """Return this context with further options, for another module's operation that runs as a step."""
+        return self._derive(params=self.params | params)
+
+    def _derive(self, **changes: t.Any) -> ModuleContext:
+        other = replace(self, **changes)
+        shared = ("kube", "profile", "object_defaults", "username")
         vars(other).update({name: value for name, value in vars(self).items() if name in shared})
         return other
 
@@ -117,6 +125,14 @@ class ModuleContext:
         kube = self.create_api_client()
         require_permissions(kube, self.permission_target, self.needs)
         return kube
+
+    @cached_property
+    def username(self) -> str:
+        """The Kubernetes user who runs the module; empty if the API server does not report it."""
+        try:
+            return self.kube.read_username()
+        except PcError:
+            return ""
 
     @property
     def permission_target(self) -> Target:

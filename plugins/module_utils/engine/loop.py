@@ -224,6 +224,7 @@ class LoopOperation(Operation, t.Generic[S]):
             requests=ctx.kube.request_count,
             facts={key: self.result[key] for key in self.receipt_keys if key in self.result},
             broker=self.broker_figures,
+            user=ctx.username,
         )
 
     def add_concerns(self, concerns: t.Iterable[Reason]) -> None:
@@ -244,10 +245,10 @@ class LoopOperation(Operation, t.Generic[S]):
             receipt = self.build_receipt(ending, started_at, ctx.kube.now())
             path, concerns = receipts_and_events.save_receipt(ctx.kube, receipt, ctx.params["receipt_dest"])
             self.result["receipt_path"] = path
-            self.add_concerns([*concerns, *_write_event(ctx, ending)])
+            self.add_concerns([*concerns, *write_event(ctx, ending)])
 
 
-def _write_event(ctx: ModuleContext, ending: Ending) -> list[Reason]:
+def write_event(ctx: ModuleContext, ending: Ending) -> list[Reason]:
     """Write the Event on the StatefulSet, and return a warning if that failed."""
     try:
         statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)

@@ -215,6 +215,8 @@ def run(
         ctx = ModuleContext(params, module.check_mode, is_read_only, list_needs(params) if list_needs else ())
         with guard_run(ctx), remind_while_silent(ctx):
             result = work(ctx)
+        if ctx.broker_restarts:
+            result = {**result, "broker_restart": ctx.broker_restarts[-1]}
         return {**result, "warnings": [*result.get("warnings", ()), *ctx.warnings]}
 
     # The module fails outside any exception handler. Ansible would otherwise add the exception's own text.

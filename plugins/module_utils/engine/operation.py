@@ -10,6 +10,8 @@ import typing as t
 from ..base.aliases import Object, ReadOnlyDict
 from ..base.errors import BadInput, PcError, Refused
 from ..base.run_guard import cleaning_up, raise_if_run_must_stop
+from ..cluster.advice import BLOCKING_OPERATION_CODES
+from ..cluster.members import find_unfinished_offline_upgrade
 from .context import ModuleContext
 from .lock import (
     SETTLE_SECONDS,
@@ -39,6 +41,7 @@ class Operation(abc.ABC):
     stops_members = False  # take terminating pods out of their Services; ``blocks_evictions`` implies this
     lease_scope = ""  # lock this name instead of the cluster's, for work that may overlap other operations
     uses_lease = True  # False where no Lease can exist. ``plan`` may still turn this off.
+    ends_offline_upgrade = False  # an unfinished offline upgrade blocks every other operation
     inherited_lease = ""  # the holder under whose name an earlier task has kept the Lease for this operation
 
     def __init__(self, ctx: ModuleContext) -> None:
@@ -121,7 +124,7 @@ def _plan_check_and_act(operation: Operation, lock: ClusterLock) -> Object:
     if operation.uses_lease and not ctx.check_mode:
         plan = _plan_and_take_lease(operation, lock)
     else:
-        plan = operation.plan()
+        plan = _plan(operation)
         if plan.has_changes and operation.uses_lease:
             raise_if_restore_unfinished(ctx)
 
@@ -145,6 +148,17 @@ def _plan_check_and_act(operation: Operation, lock: ClusterLock) -> Object:
     return {**result, "changed": operation.changed}
 
 
+def _plan(operation: Operation) -> Plan:
+    """Return the operation's plan. An offline upgrade blocks other operations, but not its own steps."""
+    ctx = operation.ctx
+    changes_cluster = operation.uses_lease and not operation.lease_scope
+    if changes_cluster and len(ctx.locks) == 1 and not operation.ends_offline_upgrade:
+        statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
+        if reason := find_unfinished_offline_upgrade(statefulset):
+            raise reason.to_error()
+    return operation.plan()
+
+
 def _plan_and_take_lease(operation: Operation, lock: ClusterLock) -> Plan:
     """Return the plan, and take the Lease if the plan has changes.
 
@@ -158,14 +172,14 @@ def _plan_and_take_lease(operation: Operation, lock: ClusterLock) -> Plan:
 
     def plan_again() -> Plan:
         del operation.ctx.warnings[warning_count:]
-        return operation.plan()
+        return _plan(operation)
 
     warning_count = len(operation.ctx.warnings)
     lock.note_lease_version()
     try:
-        plan = operation.plan()
+        plan = _plan(operation)
     except Refused as error:
-        if error.reason == "restore_unfinished" or not lock.has_other_run_overlapped():
+        if error.reason in BLOCKING_OPERATION_CODES or not lock.has_other_run_overlapped():
             raise
         lock.acquire()  # the error must name a running operation, and not one of its symptoms
         return plan_again()

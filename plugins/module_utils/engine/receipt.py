@@ -138,7 +138,8 @@ class Receipt:
     facts: t.Mapping[str, t.Any] = field(default_factory=dict)  # for operations without per-member steps
     clients_feel: str = ""  # effects of a leader's restart on clients that the write probe does not measure
     clients: t.Mapping[str, t.Any] = field(default_factory=dict)  # the client probe's summary
-    broker: t.Mapping[str, t.Any] = field(default_factory=dict)  # ``failed_writes``, if a broker was watched
+    broker: t.Mapping[str, t.Any] = field(default_factory=dict)  # see ``BrokerSummary``
+    user: str = ""  # the Kubernetes user who ran the operation
 
 
 def collect_raft_group_statuses(observation: Observation, health: Health) -> dict[str, RaftGroupStatus]:

@@ -78,6 +78,12 @@ def get_true_condition_types(obj: Object) -> set[str]:
     return {condition["type"] for condition in conditions if condition.get("status") == "True"}
 
 
+def get_condition(obj: Object, condition_type: str) -> Object:
+    """Return one of the object's conditions; empty if it has none of this type."""
+    conditions = obj.get("status", {}).get("conditions") or []
+    return next((condition for condition in conditions if condition["type"] == condition_type), {})
+
+
 def get_container_status(pod: Object, name: str) -> Object:
     """Return the status of the container or init container with this name; empty if there is none."""
     pod_status = pod.get("status", {})

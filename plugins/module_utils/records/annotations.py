@@ -62,6 +62,16 @@ class LastRun:
     credentials_expire: UnixTime | None = None
 
 
+@dataclass(frozen=True)
+class BrokerStop:
+    """The annotation ``broker-stopped``: the beginning of an outage, until the broker serves again."""
+
+    at: t.Annotated[float, between(1, 2**35)]  # Unix seconds
+    image: str
+    cause: str
+    process: str = ""  # the container that was stopped
+
+
 def compute_checksum(text: str) -> str:
     """Return a short hash of a text."""
     return hashlib.sha256(text.encode()).hexdigest()[:16]
@@ -74,7 +84,7 @@ class TrialRecord:
     old_image: str
     image: str
     inputs: t.Annotated[str, REQUIRED] = ""  # the two digests, or the agent's checksum and one digest
-    # A duty's name, "upgrade" or "rollback" -> what went wrong
+    # A duty's name, "together", "upgrade" or "rollback" -> what went wrong
     failures: t.Annotated[t.Mapping[str, str], REQUIRED] = field(default_factory=dict)
 
     @property

@@ -144,9 +144,13 @@ class ClientProbeSummary:
 
 @dataclass(frozen=True)
 class BrokerSummary:
-    """What the broker's log showed during the operation."""
+    """What happened to the broker. Only the receipt of its restart has the fields after the first."""
 
     failed_writes: Number | None = 0  # None if the number is unknown
+    outage_seconds: Number | None = None  # from the stop until the broker was Ready
+    image_before: Text = ""
+    image: Text = ""
+    cause: Text = ""
 
 
 @dataclass(frozen=True)
@@ -173,6 +177,7 @@ class OperationFacts:
 
     member: Text = ""
     cluster: Text = ""
+    image: Text = ""  # the target of an offline upgrade
     backup: RestoredBackup = RestoredBackup()
     plan: Items[ExpandedPvc] = ()
     claims: Items[ExpandedPvc] = ()
@@ -189,6 +194,7 @@ class StoredReceipt:
     name: Text = ""
     started: Text = ""  # ISO 8601
     ended: Text = ""
+    user: Text = ""  # the Kubernetes user who ran the operation
     members: Items[Integer] = ()
     steps: Items[StoredStep] = ()
     notes: Items[Text] = ()

@@ -68,6 +68,30 @@ class HibernationRecord(HibernatedRange):
         return range(self.first, self.first + len(self.volumes))
 
 
+PHASE_STOPPING, PHASE_STARTING, PHASE_RESTORING = OFFLINE_PHASES = ("stopping", "starting", "restoring")
+
+
+@dataclass(frozen=True)
+class OfflineUpgradeRecord:
+    """The progress of an offline upgrade, from before the broker stops until clients may connect.
+
+    The phases are:
+
+    - ``stopping``: the pod template has the old image, and no new server has touched the volumes.
+    - ``starting``: the template has the new image, and ``backup`` has everything that clients have written.
+    - ``restoring``: the template has the old image again, and the volumes must get that backup.
+    """
+
+    phase: t.Annotated[str, matching("|".join(OFFLINE_PHASES))]
+    image: str
+    previous_image: str
+    previous_revision: str
+    rehearsed_backup: str
+    rollback_revision: str = ""  # the target of a rollback; empty for an upgrade
+    backup: str = ""
+    failure: t.Annotated[str, matching("[a-z_]{0,40}")] = ""  # the reason code that has caused ``restoring``
+
+
 REPLACEMENT_PHASES = ("held", "left", "seeded", "released", "done")
 PHASE_HELD, PHASE_LEFT, PHASE_SEEDED, PHASE_RELEASED, PHASE_DONE = REPLACEMENT_PHASES
 
@@ -106,10 +130,12 @@ class ReplacementRecord:
 
 UNREADABLE_REPLACEMENT = ReplacementRecord(NO_ORDINAL)  # no member has this ordinal, so no run resumes it
 
-RecordT = t.TypeVar("RecordT", StoppedMemberRecord, ScalingRecord, HibernationRecord)
+RecordT = t.TypeVar("RecordT", StoppedMemberRecord, ScalingRecord, HibernationRecord, OfflineUpgradeRecord)
 
 
-def serialize_record_for_annotation(record: StoppedMemberRecord | ScalingRecord | HibernationRecord) -> str:
+def serialize_record_for_annotation(
+    record: StoppedMemberRecord | ScalingRecord | HibernationRecord | OfflineUpgradeRecord,
+) -> str:
     """Return the record as the JSON value of its annotation."""
     return formats.serialize_with_version(record)
 

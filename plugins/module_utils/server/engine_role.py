@@ -13,7 +13,14 @@ from . import defaults, protocol
 from .mqtt_records import encode_string
 from .profiles import Profile
 from .protocol import GrpcCall, MalformedReply
-from .shards import DELAYED_MESSAGE_TIMERS, LAST_WILLS, RETAINED_MESSAGES, WILL_TIMERS, ByteReader, skip_tenant_listeners
+from .shards import (
+    DELAYED_MESSAGE_TIMERS,
+    LAST_WILLS,
+    RETAINED_MESSAGES,
+    WILL_TIMERS,
+    ByteReader,
+    skip_tenant_listeners,
+)
 
 ROLE = "engine"
 # The members' duty acts only while this key has the value ON_BROKER.

@@ -53,7 +53,10 @@ def build_job_artifact(
 
     return {
         "host": str(host),
-        "state": _get_state(main_result) or _get_failure_state(main_result) or str(otherwise),
+        "state": _get_state(main_result)
+        or _get_failure_state(main_result)
+        or _find_unfinished_update(ran)
+        or str(otherwise),
         "reason": str(main_result.get("reason") or _get_first_reason_code(main_result)),
         "message": _build_message(main_result, earlier),
         "healthy": health_values[-1] if health_values else None,
@@ -82,6 +85,16 @@ def build_fleet_stats(results: t.Iterable[Result]) -> dict[str, t.Any]:
         for entry in result.get("clusters", ())
     }
     return {"data": {CLUSTERS_ARTIFACT: by_host}, "per_host": False, "aggregate": True}
+
+
+def find_last_state(results: t.Iterable[Result]) -> str:
+    """Return the last state that a task has reported; empty if none has."""
+    return ["", *filter(None, map(_get_state, results))][-1]
+
+
+def _find_unfinished_update(results: t.Iterable[Result]) -> str:
+    state = find_last_state(results)
+    return state if state in ("canary", "paused", "unfinished") else ""
 
 
 def _get_failure_state(result: Result) -> str:

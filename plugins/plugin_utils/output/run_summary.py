@@ -16,6 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.message_risk import add_counts
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import commands
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.outcome import find_last_state
 
 Result = t.Mapping[str, t.Any]
 
@@ -46,7 +47,7 @@ NEXT_BY_OPERATION = {
     "report": "Open the report in a browser.",
 }
 # After a success, the hint of the first of these warnings is the next step.
-URGENT_WARNINGS = ("brokers_several", "broker_outdated", "mqtt_published")
+URGENT_WARNINGS = ("brokers_several", "revisions_differ", "broker_outdated", "mqtt_published")
 UNDO_UPDATE_ADVICE = "If the update caused this, undo it with the rollback playbook."
 TEST_MESSAGES_ADVICE = "To test that MQTT messages flow, run the status playbook with pc_status_probe=true."
 CONVERT_BROKER_ADVICE = (
@@ -69,6 +70,7 @@ KEEP_OUTSIDE_TEXT = (
 )
 NEEDS_NO_CHECK = ("destroy", "drill", "history", "monitoring", "pause", "status")
 ROLES_BEFORE_MEMBERS = ("storage", "config")
+RELEASE_OPERATIONS = ("broker", "deploy", "history", "rollback", "upgrade")
 READ_ONLY = ("history", "status")
 # pc_destroy returns one long line. On the screen, each sentence and each kept volume starts a row.
 DESTROY_ROW_END = re.compile(r"(?<=\.) |(?<=\),) ")
@@ -164,7 +166,7 @@ def _describe_success(run: PlaybookRun, results: t.Sequence[Result]) -> list[Sum
     elif last.get("state") == "planned":
         outcome = "planned, nothing was changed"
     else:
-        state = last.get("state") if last.get("state") in ("canary", "paused", "rolled_back") else "done"
+        state = _describe_end(run, results)
         outcome = f"{state}, {'changed' if _has_changed(results) else 'nothing was changed'}"
 
     rows = [SummaryRow("Result", outcome)]
@@ -179,6 +181,19 @@ def _describe_success(run: PlaybookRun, results: t.Sequence[Result]) -> list[Sum
         SummaryRow("File", path),
         SummaryRow("Metrics", last.get("metrics_dest") or ""),
     ]
+
+
+def _describe_end(run: PlaybookRun, results: t.Sequence[Result]) -> str:
+    """Return how a successful run has left the release of members and broker."""
+    state = find_last_state(results)
+    if state in ("canary", "paused", "rolled_back"):
+        return state
+    codes = {text.partition(":")[0] for result in results for text in _list_warnings(result)}
+    if run.operation in RELEASE_OPERATIONS and (state == "unfinished" or "revisions_differ" in codes):
+        return "update unfinished"
+    return (
+        "broker not updated" if run.operation in RELEASE_OPERATIONS and "broker_outdated" in codes else "done"
+    )
 
 
 def _describe_failure(failure: Result, results: t.Sequence[Result]) -> list[SummaryRow]:
@@ -264,6 +279,9 @@ def _describe_data_impact(result: Result, is_plan: bool, may_have_lost_messages:
         rows.append(SummaryRow("Write gap", f"{gap_ms:.0f} ms at most"))
     if receipt.get("clients"):
         rows.append(SummaryRow("Clients", _format_client_impact(receipt["clients"])))
+    if restart := result.get("broker_restart"):
+        rows.append(SummaryRow("Outage", _format_broker_restart(restart)))
+        rows.append(SummaryRow("Receipt", restart["receipt_path"]))
     if lost_writes == 0 and may_have_lost_messages:
         rows.append(SummaryRow("Metadata", "all acknowledged test writes were kept"))
     elif lost_writes is not None:
@@ -301,6 +319,12 @@ def _format_failed_writes(count: int | None) -> str:
     if count:
         return f"the broker FAILED to store {count}; those from MQTT 3.1.1 clients are lost"
     return "the broker counted no failed writes"
+
+
+def _format_broker_restart(restart: Result) -> str:
+    text = f"MQTT clients were disconnected for {restart['outage_seconds']:.0f} s."
+    is_new = restart["image"] != restart["image_before"]
+    return f"{text} The broker now runs image {restart['image']}." if is_new else text
 
 
 def _format_client_impact(clients: Result) -> str:
@@ -444,7 +468,8 @@ def _suggest_step_for_brokers(run: PlaybookRun, result: Result, warnings: t.Sequ
             " status playbook."
         )
     for code in URGENT_WARNINGS:
-        if any(text.startswith(code) for text in warnings):
+        is_relevant = code != "revisions_differ" or run.operation in RELEASE_OPERATIONS
+        if is_relevant and any(text.startswith(code) for text in warnings):
             return get_rule(code).hint.replace("``", "")
     if result.get("connection"):
         return TEST_MESSAGES_ADVICE

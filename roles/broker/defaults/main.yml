@@ -20,6 +20,8 @@ broker_signing_key_file: >-
   else omit }}
 broker_discard_messages: "{{ pc_discard_messages | default('') | robustmq.placement_center.structured(omit) }}"
 broker_node_off: "{{ pc_node_off | default('') | robustmq.placement_center.given(omit) }}"
+broker_receipt_dest: >-
+  {{ [_broker_shared_here, pc_receipt_dest | string | expanduser] | path_join if pc_receipt_dest | default('') else omit }}
 _broker_adopt: >-
   {{ pc_adopt | default('') | robustmq.placement_center.given(true) if pc_adopt | default('') | robustmq.placement_center.given(true)
   == pc_adopt | default('') | robustmq.placement_center.given(false) else omit }}

@@ -117,3 +117,9 @@ argument_specs:
         description: The name of the broker's node, as confirmation that the node is powered off. The broker then starts on another node.
         type: str
         version_added: 0.5.0
+      broker_receipt_dest:
+        description: >-
+          Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. The default
+          is C(~/.local/state/robustmq-placement-center/receipts) (follows C($XDG_STATE_HOME)). If empty, no file is written.
+        type: path
+        version_added: 0.8.0

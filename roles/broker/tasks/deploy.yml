@@ -36,4 +36,5 @@
     signing_key_file: "{{ broker_signing_key_file | default(omit) }}"
     discard_messages: "{{ broker_discard_messages | default(omit) }}"
     node_off: "{{ broker_node_off | default(omit) }}"
+    receipt_dest: "{{ broker_receipt_dest | default(omit) }}"
   register: broker_result

@@ -17,5 +17,6 @@
     allow_unknown_version: "{{ broker_allow_unknown_version }}"
     agent_image: "{{ broker_agent_image | default(omit) }}"
     discard_messages: "{{ broker_discard_messages | default(omit) }}"
+    receipt_dest: "{{ broker_receipt_dest | default(omit) }}"
     node_off: "{{ broker_node_off | default(omit) }}"
   register: broker_result

@@ -11,5 +11,6 @@
     step_timeout: "{{ recover_step_timeout | default(omit) }}"
     wait_patience: "{{ recover_wait_patience | default(omit) }}"
     max_lag: "{{ recover_max_lag | default(_recover_max_lag) }}"
+    signing_key_file: "{{ recover_signing_key_file | default(omit) }}"
     receipt_dest: "{{ recover_receipt_dest | default(omit) }}"
   register: recover_rolled_back

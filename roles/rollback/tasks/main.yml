@@ -3,13 +3,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Roll back and report the result
   vars:
-    rollback_results: ["{{ rollback_steps | default({}) }}"]
+    rollback_results: >-
+      {{ [rollback_offline | default({}), rollback_rest | default({}) if rollback_offline | default({}) is not failed else {}]
+         if (rollback_steps | default({})).offline | default(false) else [rollback_steps | default({})] }}
+    rollback_failure: "{{ rollback_results | select('failed') | first | default({}) }}"
     rollback_variables_note: >-
       Undo the change in your variables too, such as the new image. Otherwise the next run of deploy or upgrade applies that change again.
   block:
     - name: Roll back the members
       robustmq.placement_center.pc_rollback:
         revision: "{{ rollback_revision | default(omit, true) }}"
+        defer_offline: true
         # make reference writes the remaining options of pc_rollback.
         namespace: "{{ rollback_namespace }}"
         name: "{{ rollback_name }}"
@@ -19,13 +23,18 @@
         wait_patience: "{{ rollback_wait_patience | default(omit) }}"
         max_lag: "{{ rollback_max_lag | default(_rollback_max_lag) }}"
         min_free_percent: "{{ rollback_min_free_percent | default(omit) }}"
+        update_broker: "{{ rollback_update_broker }}"
         in_place: "{{ rollback_in_place }}"
         write_probe: "{{ rollback_write_probe }}"
         mqtt_secret: "{{ rollback_mqtt_secret | default(omit) }}"
         rest_partition: "{{ rollback_rest_partition }}"
         unfinished_only: "{{ rollback_unfinished_only }}"
+        signing_key_file: "{{ rollback_signing_key_file | default(omit) }}"
         receipt_dest: "{{ rollback_receipt_dest | default(omit) }}"
       register: rollback_steps
+
+    - name: Select the way back
+      ansible.builtin.include_tasks: "{{ 'offline' if rollback_steps.offline else 'nothing' }}.yml"
   rescue:
     - name: Collect a support bundle
       ansible.builtin.include_role:
@@ -36,12 +45,12 @@
         evidence_name: "{{ rollback_name }}"
         evidence_profile: "{{ rollback_profile }}"
         evidence_dest: "{{ rollback_evidence_dest }}"
-      when: rollback_evidence | robustmq.placement_center.given(true) and not ansible_check_mode
+      when: rollback_evidence | robustmq.placement_center.given(true) and not ansible_check_mode and rollback_failure.reason | default('') != 'not_confirmed'
 
     - name: Fail with the original error
       robustmq.placement_center.pc_summary:
-        results: ["{{ rollback_steps }}"]
-        fail: "{{ [rollback_steps.msg, evidence_note | default('') if rollback_evidence else ''] | select | join(' ') }}"
+        results: ["{{ rollback_failure }}"]
+        fail: "{{ [rollback_failure.msg, evidence_note | default('') if rollback_evidence else ''] | select | join(' ') }}"
   always:
     - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
@@ -57,7 +66,7 @@
         artifact: *artifact
         results: "{{ rollback_results }}"
         notes:
-          - "{{ rollback_variables_note if (rollback_steps | default({})).changed | default(false) else '' }}"
+          - "{{ rollback_variables_note if rollback_results | select('changed') | list else '' }}"
           - >-
-            {{ evidence_note | default('') if rollback_steps | default({}) is failed and not ansible_check_mode
+            {{ evidence_note | default('') if rollback_failure and not ansible_check_mode and rollback_failure.reason | default('') != 'not_confirmed'
                and rollback_evidence | robustmq.placement_center.given(true) else '' }}

@@ -8,7 +8,8 @@ argument_specs:
     description:
       - >-
         Changes only the settings that you pass. If the role is interrupted, run it again to continue. The results are in the variables
-        C(upgrade_staged) and C(upgrade_steps).
+        C(upgrade_staged) and C(upgrade_steps). If C(upgrade_staged.offline) is true, C(upgrade_offline) has that of the offline
+        upgrade.
       - >-
         If a step fails, or stops for any reason except a canary or a pause, the role collects a support bundle. The failure message
         gives the original error, followed by the path of the bundle.
@@ -67,6 +68,10 @@ argument_specs:
         description: Take over the configuration if another field manager has set it.
         type: bool
         default: false
+      upgrade_confirm:
+        description: The cluster's name, to accept the outage of an offline upgrade.
+        type: str
+        version_added: 0.8.0
       upgrade_stable_seconds:
         description: Seconds that the cluster must stay healthy before the next member restarts, and before the role ends.
         type: raw
@@ -87,6 +92,11 @@ argument_specs:
         description: Minimum free space on every volume, in percent. 0 turns the check off and needs no permission to read node statistics.
         type: raw
         default: 0
+      upgrade_update_broker:
+        description: Give the managed broker the members' image once all members have it. That disconnects all MQTT clients.
+        type: bool
+        default: false
+        version_added: 0.8.0
       upgrade_canary:
         description: Stop after the first member (the canary) is upgraded. To continue, run again with this variable set to false.
         type: bool
@@ -137,6 +147,23 @@ argument_specs:
           outside this collection restart no member.
         type: int
         default: 0
+      upgrade_method:
+        description: >-
+          Where the backup is stored. C(snapshot) uses VolumeSnapshots, and C(restic) uses a restic repository. If unset, C(restic)
+          is used if a repository is set, and otherwise C(snapshot).
+        type: str
+        version_added: 0.8.0
+      upgrade_snapshot_class:
+        description: The VolumeSnapshotClass for copying a volume. The default is the class of the volume's CSI driver.
+        type: str
+        version_added: 0.8.0
+      upgrade_include_secrets:
+        description: >-
+          Set this to C(false) to keep the broker's TLS key and the administrator credentials out of backups. Devices then reject
+          the broker after a total loss, unless you have a copy of its Secret. If unset, the last choice of the broker playbook
+          applies, which is C(true) at first.
+        type: bool
+        version_added: 0.8.0
       upgrade_signing_key_file:
         description: File with the key that signed the backups. Needed if the key is not in the Secret C(NAME-backup-key).
         type: str
@@ -146,6 +173,54 @@ argument_specs:
       upgrade_proof_max_age:
         description: Fail unless a restore test (C(drill)) passed within this many days. 0 turns the check off.
         type: raw
+      upgrade_repository:
+        description: The restic repository for the backups of an offline upgrade.
+        type: str
+        default: ""
+        version_added: 0.8.0
+      upgrade_secret:
+        description: The Secret with RESTIC_PASSWORD and the repository's access keys. The default is C(NAME-backup).
+        type: str
+        default: ""
+        version_added: 0.8.0
+      upgrade_service_account:
+        description: The ServiceAccount of the pods that run restic, for workload identity. The default is the members' ServiceAccount.
+        type: str
+        version_added: 0.8.0
+      upgrade_ca:
+        description: The CA certificate of the repository, as PEM text or as the path of a PEM file.
+        type: str
+        version_added: 0.8.0
+      upgrade_source:
+        description: >-
+          What restic copies from. One of C(auto), C(snapshot), C(cold) (the member with the highest ordinal, stopped during the
+          copy) or C(live).
+        type: str
+        version_added: 0.8.0
+      upgrade_grade_c:
+        description: >-
+          Allow restic to copy the files of a running member, which can change during the copy. Such a backup has grade C, the
+          least consistent kind.
+        type: bool
+        default: false
+        version_added: 0.8.0
+      upgrade_restic_image:
+        description: The container image that provides restic.
+        type: str
+        version_added: 0.8.0
+      upgrade_rclone_image:
+        description: The container image with rclone and a shell, for the pods that read volumes.
+        type: str
+        version_added: 0.8.0
+      upgrade_mover_resources:
+        description: Resource requests and limits of the pods that read volumes.
+        type: dict
+        version_added: 0.8.0
+      upgrade_scratch:
+        description: An existing namespace in which an offline upgrade is rehearsed. By default, a namespace is created.
+        type: str
+        default: ""
+        version_added: 0.8.0
       upgrade_receipt_dest:
         description: >-
           Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. The default

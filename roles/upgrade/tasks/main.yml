@@ -3,9 +3,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Update and report the result
   vars:
+    upgrade_partitioned: "{{ upgrade_canary | robustmq.placement_center.given(false) }}"
+    upgrade_includes_broker: "{{ upgrade_update_broker }}"
+    upgrade_is_offline: "{{ (upgrade_staged | default({})).offline | default(false) }}"
+    upgrade_rolling: >-
+      {{ (upgrade_restaged | default({}) if upgrade_offline | default({}) is not failed else {}) if upgrade_is_offline else upgrade_staged | default({}) }}
+    upgrade_lease_holder: "{{ upgrade_rolling.lease_holder }}"
     # If staging failed, the other results are left over from a cluster that this play updated earlier.
-    upgrade_moved: "{{ (upgrade_staged | default({})).staged is defined }}"
-    upgrade_results: ["{{ upgrade_staged | default({}) }}", "{{ upgrade_steps | default({}) if upgrade_moved else {} }}"]
+    upgrade_moved: "{{ upgrade_rolling.staged is defined }}"
+    upgrade_results:
+      - "{{ upgrade_offline | default({}) if upgrade_is_offline else {} }}"
+      - "{{ upgrade_rolling }}"
+      - "{{ upgrade_steps | default({}) if upgrade_moved else {} }}"
     upgrade_back: "{{ upgrade_rolled_back | default({}) if upgrade_moved else {} }}"
     upgrade_archive: "{{ evidence_archive | default({}) if upgrade_moved else {} }}"
     upgrade_steps_failed: "{{ upgrade_moved and upgrade_steps | default({}) is failed }}"
@@ -19,6 +28,7 @@
         env: "{{ upgrade_env | default(omit, true) }}"
         # Only a partition keeps evicted pods off the canary's revision.
         order: "{{ 'ordinal' if upgrade_order | robustmq.placement_center.canonical('order') == 'auto' and upgrade_partitioned else upgrade_order }}"
+        defer_offline: "{{ not upgrade_partitioned }}"  # an offline upgrade has no canary
         keep_lease: true  # no other operation may start before the members run the staged template
         # make reference writes the remaining options of pc_stage.
         namespace: "{{ upgrade_namespace }}"
@@ -39,13 +49,9 @@
         proof_max_age: "{{ upgrade_proof_max_age | default(omit) }}"
         member_settings: "{{ upgrade_member_settings | default(omit) }}"
       register: upgrade_staged
-      vars:
-        upgrade_partitioned: "{{ upgrade_canary | robustmq.placement_center.given(false) }}"
 
     - name: Update the members
-      ansible.builtin.import_tasks: steps.yml
-      vars:
-        upgrade_lease_holder: "{{ upgrade_staged.lease_holder }}"
+      ansible.builtin.include_tasks: "{{ 'offline' if upgrade_staged.offline else 'steps' }}.yml"
   always:
     - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:

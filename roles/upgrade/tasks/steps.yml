@@ -8,6 +8,8 @@
       robustmq.placement_center.pc_partition_step:
         to: "{{ upgrade_canary | robustmq.placement_center.given(false) | ternary('canary', 'all') }}"
         lease_holder: "{{ upgrade_lease_holder | default(omit) }}"
+        update_broker: "{{ upgrade_includes_broker | default(false) }}"
+        planned_image: "{{ upgrade_image | default(omit, true) }}"
         # make reference writes the remaining options of pc_partition_step.
         namespace: "{{ upgrade_namespace }}"
         name: "{{ upgrade_name }}"
@@ -22,6 +24,7 @@
         mqtt_secret: "{{ upgrade_mqtt_secret | default(omit) }}"
         max_write_gap_ms: "{{ upgrade_max_write_gap_ms | default(omit) }}"
         rest_partition: "{{ upgrade_rest_partition }}"
+        signing_key_file: "{{ upgrade_signing_key_file | default(omit) }}"
         receipt_dest: "{{ upgrade_receipt_dest | default(omit) }}"
       register: upgrade_steps
   rescue:

@@ -31,6 +31,13 @@ def tag_in_mirror(members: RealCluster, image: str) -> str:
     return name
 
 
+def tag_as_listed_release(members: RealCluster) -> str:
+    """Give the server's image another name that needs no trial, and return that name."""
+    name = f"mirror.testbed/{members.namespace}:v0.4.11"
+    images.run_ctr("images", "tag", "--force", members.server.image, name)
+    return name
+
+
 def tag_by_digest(image: str) -> str:
     """Give the image a name that has a digest and no tag, and return that name."""
     name = f"{image.rpartition(':')[0]}@{images.parse_image_digests(images.run_ctr('images', 'ls'))[image]}"

@@ -43,6 +43,19 @@ codes:
       *To confirm:* See the column ``VERSION`` of ``status``.
     hint: >-
       To undo an upgrade, run ``robustmq.placement_center.rollback``. To downgrade anyway, set ``pc_allow_downgrade=true``.
+  offline_upgrade_needed:
+    meaning: |
+      A trial has shown that the requested image reads the cluster's data, but cannot run beside the current image. All servers must stop for the
+      change. Only ``upgrade`` and ``rollback`` do that, and only after a confirmation. See :doc:`upgrade`.
+    hint: >-
+      Run the ``upgrade`` playbook with ``pc_image=IMAGE`` and ``pc_canary=false``. That run shows the outage, and changes nothing until you confirm.
+  upgrade_unfinished:
+    meaning: |
+      An offline upgrade has stopped the broker, or is about to, and has not ended. Only ``upgrade``, ``rollback``, ``restore`` and ``destroy`` can
+      change the cluster meanwhile.
+    hint: >-
+      Unless that run is still going, run the ``upgrade`` playbook with the same backup variables, which finishes it. To undo the upgrade instead, run
+      ``robustmq.placement_center.rollback``.
   storage_format_moved:
     meaning: |
       The location or format of the server's data changed between the two versions, so the requested version would miss or misread records. The message

@@ -21,6 +21,7 @@ from ...k8s.http.connections import MAX_POOL_CONNECTIONS
 from ...server import consumer_offsets
 from ...server.calls import LONG_LIST_TIMEOUT_SECONDS
 from ...server.consumer_offsets import Group, Offset
+from ...server.mqtt_calls import MqttClient
 from ...server.protocol import GrpcCall, MalformedReply
 from ...server.shard_calls import read_shard_offsets
 from ...server.shards import Shard
@@ -71,6 +72,17 @@ def sample_topics_past_end(
     pod_by_id = {BROKER_ID: get_pod_name(broker_name)}
     found = _find_past_end(members, pod_by_id, is_sample=True, listed=listed)
     return sorted({each.topic for each in found})
+
+
+def list_shortened_topics(mqtt: MqttClient, broker_pod: str, expected_ends: t.Mapping[str, int]) -> list[str]:
+    """Return the topics whose shards end earlier than expected. ``expected_ends`` is by the shard's name."""
+    shortened = []
+    for shard in list_shards(mqtt):
+        if shard.name in expected_ends:
+            stored = read_shard_offsets(mqtt.kube, mqtt.namespace, broker_pod, mqtt.profile, shard)
+            if not stored or stored.end < expected_ends[shard.name]:
+                shortened.append(shard.topic)
+    return shortened
 
 
 def _find_past_end(

@@ -27,11 +27,12 @@ def list_broker_protections(broker: Broker | None, retention_seconds: int) -> li
 
 
 def approve_image(
-    trial: ImageTrial, members: Object, protections: t.Iterable[str]
+    trial: ImageTrial, members: Object, protections: t.Iterable[str], member_images: t.Collection[str] = ()
 ) -> tuple[Object, list[str]]:
     """Carry out a trial. Return the members' StatefulSet with its result, and the lines for the plan.
 
     :param protections: the duties that the cluster has, and is to keep.
+    :param member_images: what the members run, if they are to get the image one by one.
     :raises Refused: the cluster must not get this image.
     """
     ctx, image, running = trial.ctx, trial.image, trial.running_images
@@ -42,6 +43,8 @@ def approve_image(
         members = save_records(ctx, trial.facts, members)
     raise_first([error for old in running for error in trial.facts.check_trial(old, image)])
     raise_first(rules.check_protections(trial.facts, image, protections, allows_unknown))
+    if member_images:
+        raise_first(trial.facts.check_rolling_update(member_images, image, running))
     if text := rules.explain_missing_rollback(trial.facts, image, running):
         for error in check_recent_backup(ctx, ctx.params.get("backup_max_age") or FRESH_BACKUP_HOURS):
             raise Refused(error.reason, f"{text} {error}")

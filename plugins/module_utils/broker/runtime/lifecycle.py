@@ -30,6 +30,7 @@ from ...cluster.moved_broker import raise_if_moved
 from ...cluster.server_exit import MEMORY_HINT
 from ...engine import message_placement
 from ...engine.context import ModuleContext
+from ...engine.image_switch import get_image
 from ...engine.new_pods.new_pod_check import NewPodCheck, ServerPods
 from ...engine.new_pods.placeholders import FitCheck
 from ...engine.operation import run_operation
@@ -48,7 +49,7 @@ from ..operation import BrokerOperation
 from ..storage import volume
 from ..storage.growth_rules import build_size_record
 from ..users.user_store import read_user_store
-from . import in_place, last_working, pod
+from . import in_place, last_working, outages, pod
 
 
 class PreparedStart(t.NamedTuple):
@@ -89,16 +90,17 @@ def check_new_pod(
     return check.fit
 
 
-def stop(kube: Kube, broker: Broker, waiter: Waiter, replaces_data: bool = False) -> None:
+def stop(kube: Kube, broker: Broker, waiter: Waiter, cause: str, replaces_data: bool = False) -> None:
     """Stop the broker until ``start`` is called.
 
+    :param cause: for the receipt of the restart.
     :param replaces_data: the broker or the members will get other volumes.
     :raises Refused: the pod is on a silent node, so it could not stop.
     """
     pod.raise_if_node_is_silent(kube, broker)
     if replaces_data:
         request_offset_check(kube, broker)
-    request_restart(kube, broker, replicas=0)
+    request_restart(kube, broker, outages.build_stop_annotation(broker, cause, kube.now()), replicas=0)
     wait_until_pods_are_gone(kube, broker.statefulset, waiter)
 
 
@@ -137,6 +139,10 @@ def start(ctx: ModuleContext, members: Members, prepared: PreparedStart, is_in_p
     broker, failure = pod.require_broker(ctx, prepared.name), None
     with _report_outage_on_error(), scale_up_on_error(ctx, members, prepared):
         saved = ctx.waiter.retry(lambda: last_working.read(ctx, broker))
+        if saved and members.image_facts.explain_conflict(
+            get_image(saved.template), members.container["image"]
+        ):
+            saved = None
         files = ctx.waiter.retry(lambda: last_working.read_files(ctx, broker))
         fallback = None if saved == (files, broker.template) and not describe_new_agent(broker) else saved
         try:
@@ -150,7 +156,7 @@ def start(ctx: ModuleContext, members: Members, prepared: PreparedStart, is_in_p
                 raise
             running, files, failure = _undo(ctx, members, broker.name, fallback, error), fallback.files, error
     (last_working.save if failure else last_working.save_after_start)(ctx, running, files)
-    finish_start(ctx, members, broker.name)
+    finish_start(ctx, members, broker.name, failure.reason if failure else "")
     if failure:
         hint = "Correct the variables or the TLS Secret, and run the ``broker`` playbook again."
         raise Refused(
@@ -161,19 +167,32 @@ def start(ctx: ModuleContext, members: Members, prepared: PreparedStart, is_in_p
         )
 
 
-def finish_start(ctx: ModuleContext, members: Members, name: str) -> None:
-    """Wait for a broker that is already starting, and give it the stored subscriptions."""
+def start_without_clients(ctx: ModuleContext, members: Members, broker: Broker) -> Broker:
+    """Start a stopped broker on MQTT ports that no client uses, and return it. Its restart stays due."""
+    pod.scale_up(ctx, broker, pod.build_template(ctx, members, broker, admits_clients=False))
+    return pod.wait_until_ready(ctx, broker.name)
+
+
+def finish_start(ctx: ModuleContext, members: Members, name: str, failure_code: str = "") -> None:
+    """Wait for a broker that is already starting, give it the stored subscriptions, and store the receipt.
+
+    :param failure_code: why the broker has returned to its last working settings.
+    """
     broker = pod.wait_until_ready(ctx, name)
     in_place.restore_update_strategy(ctx, broker)
     volume.record_use(ctx, name)
     if not broker.has_subscriptions:
         _announce_subscriptions(ctx, members, broker)
     shared_subscriptions.repair(ctx, members)
-    annotations = {broker_names.SUBSCRIBED_ANNOTATION: broker.process_id, RESTART_ANNOTATION: None}
+    outages.record_end(ctx, broker, failure_code)
+    annotations = dict.fromkeys(
+        (RESTART_ANNOTATION, broker_names.STOPPED_ANNOTATION, broker_names.REBIND_ANNOTATION)
+    )
+    annotations[broker_names.SUBSCRIBED_ANNOTATION] = broker.process_id
     broker_pvc_act.add_guard(ctx, members.statefulset)
     ctx.warnings.extend(sizing.format_warnings(retain_volumes(ctx.kube, members.statefulset).warnings))
     size = build_size_record(broker_pvc_act.read_view(ctx, name))
-    patch_statefulset(ctx.kube, broker, {**annotations, **size, broker_names.REBIND_ANNOTATION: None}, {})
+    patch_statefulset(ctx.kube, broker, {**annotations, **size}, {})
 
 
 def restart(
@@ -199,7 +218,8 @@ def restart(
 
 def replace_pod(ctx: ModuleContext, members: Members, broker: Broker) -> None:
     """Replace the pod as an eviction does, so that the broker also returns if this run is killed."""
-    request_restart(ctx.kube, broker)
+    cause = outages.describe_running_operation(ctx)
+    request_restart(ctx.kube, broker, outages.build_stop_annotation(broker, cause, ctx.kube.now()))
     with _report_outage_on_error():
         finish_start(ctx, members, broker.name)
 
@@ -240,7 +260,7 @@ def scale_up_on_error(ctx: ModuleContext, members: Members, prepared: PreparedSt
     except PcError:
         with contextlib.suppress(PcError), cleaning_up():
             broker = read_broker(ctx.kube, ctx.namespace, prepared.name) if ctx.has_lease else None
-            if broker and (not broker.statefulset["spec"]["replicas"] or pod.has_closed_ports(broker)):
+            if broker and (not broker.statefulset["spec"]["replicas"] or broker.has_closed_ports):
                 pod.scale_up(ctx, broker, pod.build_template(ctx, members, broker))
         raise
 
@@ -256,9 +276,13 @@ def _report_outage_on_error() -> t.Iterator[None]:
         raise
 
 
+def _stop_as_step(ctx: ModuleContext, broker: Broker) -> None:
+    stop(ctx.kube, broker, ctx.waiter, outages.describe_running_operation(ctx))
+
+
 def _stop_and_correct(ctx: ModuleContext, members: Members, broker: Broker, prepared: PreparedStart) -> None:
     """Stop the broker, and make the changes that a running broker would undo."""
-    stop(ctx.kube, broker, ctx.waiter)
+    _stop_as_step(ctx, broker)
     _rewind(ctx, members, prepared.rewinds)
     prepared.volume_plan.delete_unusable_pvc(ctx)
     if prepared.volume_plan.deletes_topics:
@@ -283,7 +307,7 @@ def _undo(
     """Replace a pod that does not start with one that has the last working settings."""
     ctx.log(f"returning to the last working settings and certificate. {failure}")
     try:
-        stop(ctx.kube, pod.require_broker(ctx, name), ctx.waiter)
+        _stop_as_step(ctx, pod.require_broker(ctx, name))
         broker = last_working.put_back(ctx, pod.require_broker(ctx, name), saved)
         return _start_pod(ctx, members, broker, keeps_template=True)
     except PcError as error:
@@ -298,8 +322,7 @@ def _rewind_to_own_volume(ctx: ModuleContext, members: Members, broker: Broker) 
     """
     if members.mqtt.list_subscriptions():
         ctx.log("starting the broker without clients, to compare its volume with the consumer offsets")
-        pod.scale_up(ctx, broker, pod.build_template(ctx, members, broker, admits_clients=False))
-        running, rewinds = pod.wait_until_ready(ctx, broker.name), []
+        running, rewinds = start_without_clients(ctx, members, broker), []
         try:
             rewinds = plan_rewinds(ctx, members, {BROKER_ID: broker_names.get_pod_name(broker.name)})
         except Refused as error:  # the broker's NetworkPolicy leaves only a port-forward
@@ -308,7 +331,7 @@ def _rewind_to_own_volume(ctx: ModuleContext, members: Members, broker: Broker) 
                 "unknown_fact: Persistent MQTT sessions may skip new messages."
                 f" {end_sentence(str(error))} Run the status playbook, which also checks the offsets."
             )
-        stop(ctx.kube, running, ctx.waiter)
+        _stop_as_step(ctx, running)
         _rewind(ctx, members, rewinds)
     patch_statefulset(ctx.kube, broker, {OFFSETS_ANNOTATION: None}, {})
 

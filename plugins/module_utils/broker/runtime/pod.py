@@ -81,6 +81,8 @@ def build_template(
     """
     template = copy.deepcopy(broker.template)
     container = find_server_container(template["spec"], CONTAINER)
+    if members.image_facts.explain_conflict(container["image"], members.container["image"]):
+        container["image"] = members.container["image"]  # an offline upgrade has changed it
     python_image = choose_python_image(ctx, members, broker)
     self_recovery.add_agent(members.image_facts, template["spec"], python_image, admits_clients)
     self_recovery.mount_saved_certificate(template["spec"], last_working.get_secret_name(broker.name))
@@ -146,14 +148,6 @@ def wait_until_ready(ctx: ModuleContext, name: str, can_undo: bool = False) -> B
         MEMORY_HINT
         if "OOMKilled" in cause
         else f"Find the cause with ``kubectl logs {pod_name} -n {namespace}``, and correct it.",
-    )
-
-
-def has_closed_ports(broker: Broker) -> bool:
-    """Return whether the pod template is that of a start without clients."""
-    return bool(
-        broker.container.get("readinessProbe", {}).get("tcpSocket", {}).get("port")
-        == listeners.MQTT.closed_port
     )
 
 

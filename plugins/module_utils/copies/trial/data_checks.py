@@ -8,44 +8,78 @@ No agent runs here, so a failure is the server's own.
 from __future__ import annotations
 
 from ...cluster.broker_names import BROKER_ID
-from ...cluster.image_facts import ROLLBACK, UPGRADE
+from ...cluster.image_facts import ROLLBACK, TOGETHER, UPGRADE
 from . import samples
-from .servers import MEMBER_IDS, CheckFailed, Servers, TrialBlocked
+from .samples import Sample
+from .servers import MEMBER_IDS, CheckFailed, ServerExited, Servers, TrialBlocked
 
 # The third member keeps the old image, and so follows a new leader.
 LEADER, FOLLOWER = MEMBER_IDS[:2]
 
 
-def find_failures(servers: Servers, old_image: str, new_image: str) -> dict[str, str]:
-    """Return what went wrong in the upgrade or in the rollback; empty if both work."""
-    try:
-        for node_id in (*MEMBER_IDS, BROKER_ID):
-            servers.add(node_id, old_image)
-            servers.wait_until_started(node_id)
-        first = samples.store(servers)
+class DataTest:
+    """The test of one change of image. Each attempt needs a new test cluster."""
+
+    def __init__(self, old_image: str, new_image: str, other_name: str) -> None:
+        """Prepare the test. ``other_name`` is another name of the new image."""
+        self._old, self._new, self._other_name = old_image, new_image, other_name
+        self._step = ""  # the latest one, for the text of a failure
+        self.certain: dict[str, str] = {}  # the failures that a slow node cannot have caused
+
+    def find_failures(self, servers: Servers) -> dict[str, str]:
+        """Return what went wrong, by check. All servers change at once if they cannot run together."""
+        try:
+            for node_id in (*MEMBER_IDS, BROKER_ID):
+                servers.add(node_id, self._old)
+                servers.wait_until_started(node_id)
+            first = samples.store(servers)
+            samples.check_records(servers, first)
+        except CheckFailed as error:
+            raise TrialBlocked(f"With the running image, {error}") from error
+
+        failures, latest = dict(self.certain), first
+        try:
+            if not failures:
+                latest = self._upgrade_one_by_one(servers, first)
+        except CheckFailed as error:
+            failures[TOGETHER] = f"after {self._step}, {error}"
+            if isinstance(error, ServerExited):
+                self.certain = dict(failures)
+        check = UPGRADE
+        try:
+            if failures:
+                latest = self._upgrade_all_at_once(servers, first)
+            check, self._step = ROLLBACK, "the return to the earlier image"
+            servers.restart(self._old, *(servers.pods if failures else (FOLLOWER, LEADER, BROKER_ID)))
+            for sample in (first, latest):
+                samples.check_records(servers, sample)
+            samples.check_messages(servers, latest)
+        except CheckFailed as error:
+            failures[check] = f"after {self._step}, {error}"
+        return failures
+
+    def _upgrade_one_by_one(self, servers: Servers, first: Sample) -> Sample:
+        with servers.forbidding_exits():
+            for node_id, role in (
+                (FOLLOWER, "a follower"),
+                (LEADER, "the leader"),
+                (BROKER_ID, "the broker"),
+            ):
+                self._step = f"the upgrade of {role}"
+                servers.restart(self._new, node_id)
+                if node_id == BROKER_ID:
+                    samples.check_messages(servers, first)
+                else:
+                    samples.check_records(servers, first)
+                latest = samples.store(servers)
+                samples.check_records(servers, latest)
+        return latest
+
+    def _upgrade_all_at_once(self, servers: Servers, first: Sample) -> Sample:
+        self._step = "the upgrade of all servers at once"
+        servers.restart(self._other_name, *servers.pods)  # a new name also ends a back-off
         samples.check_records(servers, first)
-    except CheckFailed as error:
-        raise TrialBlocked(f"With the running image, {error}") from error
-
-    check, step = UPGRADE, ""
-    try:
-        for node_id, role in ((FOLLOWER, "a follower"), (LEADER, "the leader"), (BROKER_ID, "the broker")):
-            step = f"the upgrade of {role}"
-            servers.switch_image(new_image, node_id)
-            servers.wait_until_started(node_id)
-            if node_id == BROKER_ID:
-                samples.check_messages(servers, first)
-            else:
-                samples.check_records(servers, first)
-            latest = samples.store(servers)
-            samples.check_records(servers, latest)
-
-        check, step = ROLLBACK, "the return to the earlier image"
-        servers.switch_image(old_image, FOLLOWER, LEADER, BROKER_ID)
-        servers.wait_until_started(FOLLOWER, LEADER, BROKER_ID)
-        for sample in (first, latest):
-            samples.check_records(servers, sample)
-        samples.check_messages(servers, latest)
-    except CheckFailed as error:
-        return {check: f"after {step}, {error}"}
-    return {}
+        samples.check_messages(servers, first)
+        latest = samples.store(servers)
+        samples.check_records(servers, latest)
+        return latest

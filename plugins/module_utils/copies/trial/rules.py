@@ -102,15 +102,21 @@ def format_untried_warning(facts: ImageFacts, image: str, old_images: t.Iterable
     return text
 
 
-def confirm_failures(test: t.Callable[[], dict[str, str]], log_repeat: Log) -> dict[str, str]:
+def confirm_failures(
+    test: t.Callable[[], dict[str, str]],
+    log_repeat: Log,
+    list_certain: t.Callable[[], t.Iterable[str]] = tuple,
+) -> dict[str, str]:
     """Repeat a test until every check that fails has also failed before, and return the last failures.
 
     A slow node fails a check just as a bad image does, and later runs trust the recorded result.
+
+    :param list_certain: returns the failed checks that need no repetition.
     """
     failed_before: set[str] = set()
     while True:
         failures = test()
-        new_checks = sorted(failures.keys() - failed_before)
+        new_checks = sorted(failures.keys() - failed_before - set(list_certain()))
         if not new_checks:
             return failures
         log_repeat(failures[new_checks[0]])

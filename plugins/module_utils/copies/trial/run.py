@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from ...base.aliases import Object
 from ...base.errors import InvalidObject, Refused, end_sentence
 from ...base.wait import Waiter
-from ...cluster.image_facts import UPGRADE, ImageFacts
+from ...cluster.image_facts import TOGETHER, UPGRADE, ImageFacts
 from ...engine import helper_pods
 from ...engine.context import ModuleContext
 from ...engine.new_pods.image_digests import inspect_image
@@ -97,7 +97,8 @@ class ImageTrial:
             source = _get_digest(old) if old_image else agent_code.compute_digest(ALL_DUTIES)
             inputs = f"{source} {_get_digest(new.reference)}"
             failures = next((each.failures for each in self.facts.records if each.inputs == inputs), None)
-            if failures is None:
+            # Release 0.7.0 recorded a failed rolling update as lost data, and tried no offline upgrade.
+            if failures is None or (UPGRADE in failures and TOGETHER not in failures):
                 failures = (
                     self._test_data(old, new.reference) if old_image else self._test_duties(new.reference)
                 )
@@ -109,21 +110,30 @@ class ImageTrial:
         if _get_digest(old) == _get_digest(new):
             return {}
 
+        data_test = data_checks.DataTest(old, new, self._choose_other_name(new))
+
         def test() -> dict[str, str]:
             with self._create_servers("upgrading and rolling back a test cluster") as servers:
-                return data_checks.find_failures(servers, old, new)
+                return data_test.find_failures(servers)
 
-        failures = rules.confirm_failures(test, self._log_repeat)
+        failures = rules.confirm_failures(test, self._log_repeat, lambda: data_test.certain)
         self._log_if_passed(failures, "the upgrade and the rollback kept the test data")
+        if TOGETHER in failures and UPGRADE not in failures:
+            self.ctx.log(
+                f"trial of image {self.image}: only an offline upgrade works, and it kept the test data"
+            )
         if UPGRADE in failures:  # an image that fails without data says nothing about the data
             with self._create_servers("starting a server on an empty folder") as servers:
                 servers.add(1, new)
                 samples.store_user(servers)
         return failures
 
-    def _test_duties(self, new: str) -> dict[str, str]:
+    def _choose_other_name(self, reference: str) -> str:
         # Kubernetes ignores a tag in front of a digest, but restarts a container whose image name changes.
-        other_name = self.image if self.image != new else self.image.replace("@", ":trial@")
+        return self.image if self.image != reference else self.image.replace("@", ":trial@")
+
+    def _test_duties(self, new: str) -> dict[str, str]:
+        other_name = self._choose_other_name(new)
 
         def test_without(failures: dict[str, str]) -> dict[str, str]:
             duties = ALL_DUTIES - failures.keys()

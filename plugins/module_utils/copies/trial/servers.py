@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import contextlib
 import secrets
+import sys
 import typing as t
 from dataclasses import dataclass, field
 
@@ -50,6 +51,10 @@ class CheckFailed(Exception):
     """A server has not done what it should. The text is a clause that says so."""
 
 
+class ServerExited(CheckFailed):
+    """A server has exited by itself."""
+
+
 class TrialBlocked(Exception):
     """The servers cannot run or cannot be reached, which says nothing about their image."""
 
@@ -65,6 +70,7 @@ class Servers:
     superuser: Login = field(default_factory=lambda: Login("placement-center-trial", secrets.token_hex(16)))
     pods: dict[int, Object] = field(default_factory=dict)  # by node id
     _planned_restarts: dict[int, int] = field(default_factory=dict)
+    _is_exit_forbidden: bool = False
 
     @property
     def namespace(self) -> str:
@@ -145,6 +151,7 @@ class Servers:
 
     def switch_image(self, image: str, *node_ids: int) -> None:
         """Restart these servers at once with another image, or with another name for their image."""
+        self._planned_restarts |= dict.fromkeys(node_ids, sys.maxsize)  # their earlier exits no longer count
         self._refresh()
         statuses = {node_id: self.get_status(node_id) for node_id in node_ids}
         for node_id, status in statuses.items():
@@ -160,6 +167,22 @@ class Servers:
             self.kube.merge_patch("Pod", self.namespace, self.get_pod_name(node_id), patch)
         for node_id, status in statuses.items():
             self._wait_for_new_container(node_id, status.get("containerID"))
+
+    def restart(self, image: str, *node_ids: int, seconds: float = CHECK_SECONDS) -> None:
+        """Give these servers an image at once, and wait until they have started."""
+        self.switch_image(image, *node_ids)
+        self.wait_until_started(*node_ids, seconds=seconds)
+
+    @contextlib.contextmanager
+    def forbidding_exits(self) -> t.Iterator[None]:
+        """Fail at the first exit during a ``with`` block. That is right only while a quorum keeps running."""
+        self._refresh()
+        self._planned_restarts = {node_id: self.get_status(node_id)["restartCount"] for node_id in self.pods}
+        self._is_exit_forbidden = True
+        try:
+            yield
+        finally:
+            self._is_exit_forbidden = False
 
     def wait_until_started(self, *node_ids: int, seconds: float = CHECK_SECONDS) -> None:
         """Wait until the startup probes of these servers have passed."""
@@ -218,5 +241,7 @@ class Servers:
             if OOM_KILLED in last_exit:
                 raise TrialBlocked(f"In pod {self.get_pod_name(node_id)}, {last_exit}")
             restarts = status.get("restartCount", 0) - self._planned_restarts.get(node_id, 0)
-            if restarts >= MAX_CRASHES and "running" not in status["state"]:
-                raise CheckFailed(last_exit or "the server kept exiting")
+            has_stopped = "running" not in status.get("state", {})
+            has_exited = restarts > 0 or (restarts == 0 and "terminated" in status.get("state", {}))
+            if (has_exited and self._is_exit_forbidden) or (restarts >= MAX_CRASHES and has_stopped):
+                raise ServerExited(last_exit or "the server kept exiting")

@@ -122,6 +122,12 @@ def for_drill(params: Options) -> list[Need]:
     ]
 
 
+def for_offline_upgrade(params: Options) -> list[Need]:
+    """Return the needs of ``pc_offline_upgrade``, which backs up, runs a drill, and may restore."""
+    backup = {"rotate_password": False, "list_kept": False, "delete_kept": (), "verify": True, **params}
+    return [*for_restore(params), *for_backup(backup), *for_drill(params), get_test_broker_need(params)]
+
+
 def for_monitoring(params: Options) -> list[Need]:
     """Return the needs of ``pc_monitoring``."""
     operator_needs = [table.CONFIGURE_PROMETHEUS, *_possibly(table.FIND_PROMETHEUS)]

@@ -11,7 +11,9 @@ from dataclasses import dataclass, field, replace
 
 from ...base.aliases import Object
 from ...base.errors import raise_first, report_changed_on_error
+from ...broker.findings import check_release
 from ...cluster import names, object_defaults, shard_loss, sizing
+from ...cluster.history import has_unfinished_rollout
 from ...cluster.image_facts import ImageFacts
 from ...cluster.managed_broker import find_managed_broker, request_restart
 from ...cluster.model import Reason
@@ -221,11 +223,27 @@ def _continue_conversion(ctx: ModuleContext, deploy_plan: DeployPlan, result: Ob
     return {**result, "conversion_steps": steps}
 
 
+def _describe_unfinished_release(
+    ctx: ModuleContext, deploy_plan: DeployPlan, statefulset: Object, warnings: list[str]
+) -> Object:
+    """Return the result's keys about a release that this run does not finish; empty if there is none."""
+    if deploy_plan.conversion.has_unfinished_restarts:
+        return {}
+    reasons = check_release(ctx, deploy_plan.cluster.profile, statefulset)
+    keys: Object = {"warnings": [*warnings, *(f"{each.code}: {each.message}" for each in reasons)]}
+    if has_unfinished_rollout(statefulset):
+        state = names.get_annotation(statefulset, "state")
+        keys["state"] = state if state in ("canary", "paused") else "unfinished"
+    return keys
+
+
 def _finish(ctx: ModuleContext, deploy_plan: DeployPlan, revive_actions: list[dict[str, str]]) -> Object:
     """Run the steps that follow the writes, record the user's choices, and return the result."""
     result = _finish_deployment_and_build_result(ctx, deploy_plan, revive_actions)
     if note := deploy_plan.facts.class_choice.note:
         result["summary"] += f" {note}"
+    if (statefulset := deploy_plan.facts.statefulset) and not deploy_plan.deferred_template_change:
+        result |= _describe_unfinished_release(ctx, deploy_plan, statefulset, result["warnings"])
     if result["broker_lacks_probes"]:
         result["warnings"].append(
             "The broker gets its probes through one restart after the members', which disconnects"

@@ -8,6 +8,7 @@ import functools
 import typing as t
 
 from ...base.aliases import Object
+from ...broker.messages.offsets import list_shortened_topics
 from ...cluster import broker_names, sizing
 from ...cluster.broker_names import BROKER_ID, BrokerSettings
 from ...cluster.names import POD_NAME_LABEL
@@ -89,18 +90,10 @@ def start(
 
 def check_end_offsets(servers: Servers, expected: t.Mapping[str, int]) -> None:
     """Check that the shards reach the offsets that they had before the broker's volume was copied."""
-    kube, namespace, profile = servers.kube, servers.namespace, servers.profile
-
-    def list_short_topics() -> list[str]:
-        short = []
-        for shard in _list_shards(servers):
-            if shard.name in expected:
-                stored = read_shard_offsets(kube, namespace, servers.get_pod_name(BROKER_ID), profile, shard)
-                if not stored or stored.end < expected[shard.name]:
-                    short.append(shard.topic)
-        return short
-
-    (topics,) = servers.expect("the broker reported no offsets", lambda: (list_short_topics(),))
+    members, pod = servers.build_client(), servers.get_pod_name(BROKER_ID)
+    (topics,) = servers.expect(
+        "the broker reported no offsets", lambda: (list_shortened_topics(members, pod, expected),)
+    )
     if topics:
         raise CheckFailed(f"messages from before the backup are missing in {shards.format_topics(topics)}")
 

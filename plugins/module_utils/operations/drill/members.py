@@ -28,12 +28,13 @@ from ...k8s.storage.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_af
 from ...records.manifest import Manifest
 from ...render import admin_secret
 from ...render.settings import ClusterSpec
-from ...server.calls import KeyValueClient, read_member_records
+from ...server.calls import KeyValueClient
 from ...server.profiles import Profile
 from ...server.protocol import MalformedReply
 from ..restore import objects, verify
 from ..restore.first_members import have_first_members_caught_up
 from ..restore.objects import DrillJournal
+from ..restore.record_check import find_missing_records
 from ..restore.volume_restorer import VolumeRestorer
 from . import broker
 
@@ -344,18 +345,16 @@ class RestoreTester:
 
         No client can write to the test members, so the check is not repeated once it has passed.
         """
-        backup_digest = self.manifest.record_digest
-        if self.records_verified or not backup_digest:
+        if self.records_verified or not self.manifest.record_digest:
             return ()
-        cutoff = self.manifest.session_cutoff
-        records_by_ordinal = {}
-        for ordinal in self.journal.ordinals:
-            pod_name = f"{self.journal.name}-{ordinal}"
-            records_by_ordinal[ordinal] = read_member_records(
-                self.kube, self.scratch_namespace, pod_name, self.profile, backup_digest, cutoff
-            )
-        failures = verify.check_for_missing_records(
-            self.manifest, records_by_ordinal, no_writes_since=not self._has_had_clients
+        pod_names = {ordinal: f"{self.journal.name}-{ordinal}" for ordinal in self.journal.ordinals}
+        failures = find_missing_records(
+            self.kube,
+            self.scratch_namespace,
+            self.profile,
+            pod_names,
+            self.manifest,
+            not self._has_had_clients,
         )
         self.records_verified = not failures
         return failures

@@ -12,6 +12,7 @@ from ...base.errors import InvalidObject, Refused, end_sentence
 from ...base.run_guard import raise_if_run_must_stop
 from ...cluster import views
 from ...cluster.broker_names import BROKER_ID, BrokerSettings
+from ...cluster.image_facts import ImageFacts
 from ...copies.trial import samples
 from ...copies.trial.servers import CheckFailed, Servers, TrialBlocked
 from ...engine.context import ModuleContext
@@ -32,7 +33,7 @@ def rehearse(ctx: ModuleContext, tester: RestoreTester, is_low_cpu: bool) -> Obj
         servers = _adopt_members(tester)
         topics, count = _read_messages(ctx, tester, servers, settings, is_low_cpu) if settings else ([], 0)
         if image:
-            _upgrade(tester, servers, image, topics, count)
+            _upgrade(tester, servers, image, _is_offline(ctx, servers, image), topics, count)
     except (TrialBlocked, InvalidObject) as error:
         if image:
             hint = "Remove that obstacle, or unset ``pc_drill_next_image``."
@@ -77,21 +78,31 @@ def _read_messages(
     return topics, count
 
 
+def _is_offline(ctx: ModuleContext, servers: Servers, image: str) -> bool:
+    """Return whether a trial on the cluster has shown that the image cannot run beside the backup's."""
+    statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace) or servers.statefulset
+    old_image = servers.get_container(servers.member_ids[0])["image"]
+    return bool(ImageFacts.from_statefulset(servers.profile, statefulset).explain_conflict(image, old_image))
+
+
 def _upgrade(
-    tester: RestoreTester, servers: Servers, image: str, topics: t.Sequence[str], count: int
+    tester: RestoreTester, servers: Servers, image: str, is_offline: bool, topics: t.Sequence[str], count: int
 ) -> None:
-    """Give each member and then the broker the image, and repeat the checks."""
+    """Give the image to each member and then to the broker, or to all at once, and repeat the checks."""
+    order = (*reversed(servers.member_ids), *servers.pods.keys() & {BROKER_ID})
+    outdated = [node_id for node_id in order if servers.get_container(node_id)["image"] != image]
     try:
         sample = samples.store(servers) if BROKER_ID in servers.pods else None
-        for node_id in (*reversed(servers.member_ids), *servers.pods.keys() & {BROKER_ID}):
-            if servers.get_container(node_id)["image"] != image:
-                tester.log(f"upgrading test pod {servers.get_pod_name(node_id)} to image {image}")
-                servers.switch_image(image, node_id)
-                servers.wait_until_started(node_id, seconds=tester.waiter.timeout_seconds)
-                tester.verify_members_again()
+        for node_ids in [outdated] if is_offline else [[node_id] for node_id in outdated]:
+            tester.log(
+                f"upgrading test pod {', '.join(map(servers.get_pod_name, node_ids))} to image {image}"
+            )
+            servers.restart(image, *node_ids, seconds=tester.waiter.timeout_seconds)
+            tester.verify_members_again()
         if sample:
             if count and not broker.count_readable_topics(servers, topics):
                 raise CheckFailed(f"the stored messages of all {count} sampled topic(s) were lost")
+            broker.check_end_offsets(servers, tester.manifest.broker_offsets)
             samples.check_records(servers, sample)
             samples.check_messages(servers, sample)
     except (CheckFailed, Refused) as error:

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-from ...backups.catalog import find_problem_code
 from ...backups.store import BackupStore
 from ...base.aliases import Object
 from ...base.errors import Refused
@@ -79,7 +78,7 @@ class BrokerStop(Operation):
         """Write the mark first, so that no playbook starts the broker of a killed run."""
         self.changed = True
         _write_mark(self.ctx, self._pvc, "")
-        lifecycle.stop(self.ctx.kube, self._broker, self.ctx.waiter)
+        lifecycle.stop(self.ctx.kube, self._broker, self.ctx.waiter, "move")
         return {**self.result, "summary": "The broker is stopped, and stays stopped."}
 
 
@@ -92,9 +91,8 @@ class LastBackupRecord(Operation):
         """Read the backup's manifest."""
         ctx, backup_id = self.ctx, self.ctx.params["last_backup"]
         pvc = find_marked_pvc(ctx.kube, ctx.namespace, ctx.name)
-        backups = BackupStore(ctx.kube, ctx.namespace, ctx.name).list_backups_from_configmaps()
-        usable = [each for each in backups if not find_problem_code(each, None, needs_key=False)]
-        manifest = next((each.manifest for each in usable if each.id == backup_id), None)
+        usable = BackupStore(ctx.kube, ctx.namespace, ctx.name).list_usable_manifests()
+        manifest = next((each for each in usable if each.id == backup_id), None)
         if not (pvc and manifest and manifest.moved and manifest.restores_every_member):
             cause = sanitize_line((manifest.broker_omitted if manifest else "") or "")
             text = f"Cannot finish the move: backup {backup_id} may lack stored messages. {cause}"

@@ -52,7 +52,7 @@ class HibernateOperation(StepwiseOperation):
         if broker := find_managed_broker(self.ctx.kube, self.ctx.namespace, self.ctx.name):
             if broker.pod:
                 raise_if_terminating(self.ctx, broker.name)
-            lifecycle.stop(self.ctx.kube, broker, self.ctx.waiter)
+            lifecycle.stop(self.ctx.kube, broker, self.ctx.waiter, self.name)
 
     def choose_next_action(self, state: StepState) -> Action:
         """Return the next action to hibernate the cluster."""

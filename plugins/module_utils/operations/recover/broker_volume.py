@@ -162,7 +162,7 @@ class _Repair:
         ctx, is_switch = self._ctx, rebind.old_volume != rebind.new_volume
         self.retain_and_record(rebind)
         if self.broker:
-            lifecycle.stop(ctx.kube, self.broker, ctx.waiter, replaces_data=is_switch)
+            lifecycle.stop(ctx.kube, self.broker, ctx.waiter, "recover", replaces_data=is_switch)
         if is_switch and rebind.old_volume:
             now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(ctx.kube.now()))
             annotations = build_replacement_annotation(now, ctx.namespace, self.pvc_name)

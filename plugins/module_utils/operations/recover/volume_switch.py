@@ -159,7 +159,7 @@ class VolumeSwitch(Operation):
         for volume in self._list_old_volumes():
             self._patch_volume(volume, build_reclaim_policy_patch("Retain"))
         if self._broker:
-            lifecycle.stop(kube, self._broker, self.ctx.waiter, replaces_data=True)
+            lifecycle.stop(kube, self._broker, self.ctx.waiter, "recover", replaces_data=True)
         self._stop_members()
         self._mark_old_volumes()
         forget_last_restore(ctx)

@@ -30,6 +30,9 @@ OPERATION_TITLES = {
     "unfence": "Member unfencing",
     "recover": "Recovery",
     "resize": "In-place resize",
+    "broker": "Broker restart",
+    "offline_upgrade": "Offline upgrade",
+    "offline_rollback": "Offline rollback",
 }
 # Headlines of completed operations that have no per-member steps. {} is the operation's ``target_name``.
 COMPLETION_MESSAGES = {
@@ -43,6 +46,7 @@ COMPLETION_MESSAGES = {
     "fence": "A member of cluster {} is fenced: it is prevented from starting.",
     "unfence": "Every member of cluster {} is serving again.",
     "recover": "The surviving volumes of cluster {} are assigned to their members again.",
+    "broker": "The broker in pod {} is serving again.",
     "resize": "The resources of the pods in cluster {} were changed without a restart.",
 }
 # How to continue an operation that stopped on request, by its state.
@@ -167,6 +171,8 @@ def list_key_metrics(operation: OperationReport) -> list[tuple[str, str]]:
     if operation.pvcs:
         expanded_count = sum(pvc.duration_seconds is not None for pvc in operation.pvcs)
         return [*metrics, ("PVCs expanded", f"{expanded_count} of {len(operation.pvcs)}")]
+    if operation.outage_seconds is not None:
+        metrics.append(("MQTT outage", format_duration(operation.outage_seconds)))
     if operation.target_name:
         return metrics
 

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 
 from ...base.untrusted import read_record
 from ...records.receipts import (
+    BrokerSummary,
     ClientProbeSummary,
     Integer,
     Number,
@@ -123,6 +124,8 @@ class OperationReport:
     # The member, cluster or backup that the operation acted on. Empty if it went member by member.
     target_name: str = ""
     client_probe: ClientProbeSummary = field(default_factory=ClientProbeSummary)
+    outage_seconds: float | None = None  # of a restart of the broker
+    user: str = ""
 
     @property
     def timeline_end_seconds(self) -> float:
@@ -166,6 +169,7 @@ def build_operation_report(receipt: StoredReceipt) -> OperationReport | None:
     probe_start_seconds = steps[0].start_seconds if steps else 0.0
     notes = (
         *receipt.notes,
+        _build_note_on_restart(receipt.broker),
         _build_note_on_clients(receipt.clients),
         _build_note_on_broker(receipt.broker.failed_writes),
     )
@@ -194,7 +198,15 @@ def build_operation_report(receipt: StoredReceipt) -> OperationReport | None:
         target_name=receipt.facts.member or receipt.facts.cluster or receipt.facts.backup.id,
         notes=tuple(filter(None, notes)),
         client_probe=receipt.clients,
+        outage_seconds=receipt.broker.outage_seconds,
+        user=receipt.user,
     )
+
+
+def _build_note_on_restart(broker: BrokerSummary) -> str:
+    """Return the cause and the images of the broker's restart; empty for another operation."""
+    images = " → ".join(dict.fromkeys((broker.image_before, broker.image)))
+    return f"Cause: {broker.cause}. Image: {images}." if broker.cause else ""
 
 
 def _build_note_on_broker(count: float | None) -> str:

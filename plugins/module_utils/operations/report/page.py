@@ -210,6 +210,7 @@ def _build_operation_section(
     label, severity = formatting.get_state_badge(operation)
     cluster = f"{operation.cluster_name} in namespace {operation.namespace}"
     subtitle = f"Operation {operation.id}, started {formatting.format_timestamp(operation.started_at)}"
+    subtitle += f" by {operation.user}" if operation.user else ""
 
     return {
         "id": f"operation-{number}",

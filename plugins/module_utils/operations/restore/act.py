@@ -57,6 +57,7 @@ class RestoreExecutor:
     api_server_cidrs: tuple[ApiServerSource, ...]
     manifest: Manifest | None  # None for a rollback
     address_repair: AddressRepair
+    ends_offline_upgrade: bool = True  # False if the restore is a step of that upgrade
     _journal_lock: threading.Lock = field(default_factory=threading.Lock)
 
     def apply(self, action: model.Action, state: RestoreState) -> bool:
@@ -283,6 +284,7 @@ class RestoreExecutor:
                 names.SCALING_ANNOTATION,
                 names.FENCED_ANNOTATION,
                 names.RESTARTING_ANNOTATION,
+                *[names.OFFLINE_ANNOTATION] * self.ends_offline_upgrade,
             )
         )
         patch["spec"] = {"replicas": action.replicas}
@@ -313,7 +315,9 @@ class RestoreExecutor:
     def _stop_broker(self, state: RestoreState, _action: model.StopBroker) -> None:
         journal = _get_journal(state)
         if broker := find_managed_broker(self.kube, journal.namespace, journal.name):
-            lifecycle.stop(self.kube, broker, self.volume_restorer.job_runner.waiter, replaces_data=True)
+            lifecycle.stop(
+                self.kube, broker, self.volume_restorer.job_runner.waiter, "restore", replaces_data=True
+            )
 
     def _delete_pods(self, _state: RestoreState, action: model.DeletePods) -> None:
         for pod in action.pods:

@@ -26,7 +26,7 @@ from ...k8s.storage import locations
 from ...records.journal import OriginalPvc, RestoreJournal
 from ...records.manifest import Manifest, Marker
 from ...records.names import RESTORE_LABEL, get_restore_journal_config_map_name
-from ...server.calls import KeyValueClient, read_member_records
+from ...server.calls import KeyValueClient
 from ...server.profiles import Profile
 from ...server.protocol import MalformedReply
 from . import journal as restore_journal
@@ -41,6 +41,7 @@ from .model import (
     RestoreState,
     are_pvcs_bound_to_volumes,
 )
+from .record_check import find_missing_records
 
 TEST_WRITE_KEY = "placement-center-restore"  # written to check that the restored members accept writes
 LISTED_KINDS = ("PersistentVolumeClaim", "PersistentVolume", "VolumeAttachment", "Pod")
@@ -400,17 +401,8 @@ class RestoreObserver:
         Extra records are not a failure, because they have two harmless causes. An earlier run may have
         written a test key, and clients can write if the Kubernetes cluster does not enforce NetworkPolicies.
         """
-        backup_digest = manifest.record_digest
-        if not backup_digest:
-            return ()
         observer = self.cluster_observer
-        cutoff = manifest.session_cutoff
-        records_by_ordinal = {}
-        for ordinal, pod_name in pod_names.items():
-            records_by_ordinal[ordinal] = read_member_records(
-                self.kube, observer.namespace, pod_name, observer.profile, backup_digest, cutoff
-            )
-        return verify.check_for_missing_records(manifest, records_by_ordinal, no_writes_since=False)
+        return find_missing_records(self.kube, observer.namespace, observer.profile, pod_names, manifest)
 
     def _read_key_from_members(self, pod_names: t.Mapping[int, str], key: str) -> dict[int, str | None]:
         """Return each member's value for the key, by ordinal. The value is None if the request failed."""

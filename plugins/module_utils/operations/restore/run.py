@@ -12,11 +12,12 @@ from ...backups.store import BackupStore
 from ...base.aliases import Object
 from ...base.errors import Conflict, PcError, Refused, end_sentence, report_changed_on_error
 from ...base.reasons import get_rule
-from ...base.timing import read_timing_options
+from ...base.timing import STABLE_SECONDS_SPEC, read_timing_options
 from ...broker.runtime import lifecycle
 from ...cluster.model import Reason
 from ...cluster.names import get_signing_key_secret_name
 from ...copies.job_runner import JobRunner
+from ...copies.mover_options import MOVER_SPEC
 from ...engine.context import ModuleContext
 from ...engine.loop import Ending, Iteration, LoopOperation, LoopResult
 from ...engine.model import StallTracker
@@ -53,6 +54,25 @@ from .planning import (
 )
 from .volume_restorer import VolumeRestorer
 
+RESTORE_SPEC: dict[str, t.Any] = {
+    "storage_class": {"type": "str", "default": ""},
+    "tls_secret": {"type": "str", "default": "", "no_log": False},
+    "ordinal": {"type": "int"},
+    "backup_id": {"type": "str", "default": ""},
+    "confirm_name": {"type": "str", "default": ""},
+    "confirm_id": {"type": "str", "default": ""},
+    "rollback": {"type": "bool", "default": False},
+    "on_failure": {"type": "str", "choices": ["hold", "rollback"], "default": "hold"},
+    "again": {"type": "bool", "default": False},
+    "admin_secret": {"type": "str", "default": "", "no_log": False},  # the Secret's name, not its content
+    "recovery": {"type": "bool", "default": False},
+    "clone": {"type": "bool", "default": False},
+    "agent_image": {"type": "str"},
+    "accept_unsigned": {"type": "bool", "default": False},
+    **STABLE_SECONDS_SPEC,
+    "receipt_dest": {"type": "path"},
+    **MOVER_SPEC,
+}
 NOT_IN_BACKUPS = (
     "schedules",
     "alert rules",
@@ -118,6 +138,7 @@ class Restore(LoopOperation[RestoreState]):
 
     name = "restore"
     title = "the restore"
+    ends_offline_upgrade = True
     options: RestoreRunOptions
     final_action_types = (RestoreEnded,)
     poll_interval_seconds = 0.5
@@ -198,7 +219,14 @@ class Restore(LoopOperation[RestoreState]):
             kube, ctx.namespace, ctx.name, journal.replicas, observer.cluster_observer.profile
         )
         self._executor = RestoreExecutor(
-            kube, observer, volume_restorer, journal, api_server_cidrs, manifest, repair
+            kube,
+            observer,
+            volume_restorer,
+            journal,
+            api_server_cidrs,
+            manifest,
+            repair,
+            self.ends_offline_upgrade,
         )
         self._warn_about_unblocked_clients()
         # This is what a run reports if the loop fails. The next run continues from the journal.

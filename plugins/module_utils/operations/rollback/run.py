@@ -9,24 +9,26 @@ import typing as t
 
 from ...base.aliases import Object
 from ...base.errors import FieldConflict, raise_first
-from ...broker.findings import add_warning_if_outdated
 from ...cluster import history, members, report, views
 from ...cluster.model import Reason
 from ...engine.context import ModuleContext
 from ...engine.message_watch import warn_before_stopping
-from ...engine.operation import Plan, run_operation
+from ...engine.operation import Plan
 from ...k8s.client import require_statefulset
+from ...records.manifest import Manifest
 from ...render import active_config, admin_credentials, settings
 from ...render.changes import iter_changed_paths
 from ..upgrade import stage, storage_format
+from ..upgrade.broker_step import continue_with_broker
 from ..upgrade.pull import pre_pull_rollback_image
 from ..upgrade.run import RollingUpdate, build_upgrade_options, validate_timing_options
 
 
 def roll_back(ctx: ModuleContext) -> Object:
     """Restore an earlier revision's pod template, restart the members on it, and return the result."""
-    result = run_operation(Rollback(ctx))
-    return add_warning_if_outdated(ctx, result) if result["revision"] and not ctx.check_mode else result
+    rollback = Rollback(ctx)
+    result = stage.defer_if_offline(ctx, rollback)
+    return continue_with_broker(ctx, result, rollback.image) if result.get("revision") else result
 
 
 class Rollback(RollingUpdate):
@@ -34,6 +36,7 @@ class Rollback(RollingUpdate):
 
     name = "rollback"
     state_annotation = "rolling-back"
+    image = ""  # of the chosen revision
 
     def plan(self) -> Plan:
         """Choose the revision, and dry-run its pod template."""
@@ -49,6 +52,7 @@ class Rollback(RollingUpdate):
         self._template = admin_credentials.keep_current_credentials(
             ctx.profile, history.get_revision_template(self._target), current
         )
+        self.image = ctx.profile.find_container(self._template["spec"])["image"]
         options = stage.StageOptions(
             leader_last=True, state_annotation=self.state_annotation, rollback_revision=revision
         )
@@ -71,7 +75,9 @@ class Rollback(RollingUpdate):
             kube.list_objects("Pod", ctx.namespace).items, statefulset
         ).values()
         pods = [views.parse_pod(pod, ctx.profile.container_name) for pod in self._pods]
-        errors, warnings = storage_format.check_rollback(ctx.profile, statefulset, pods, self._target)
+        errors, warnings = storage_format.check_rollback(
+            ctx.profile, statefulset, pods, self._target, self._find_backup
+        )
         if template != history.get_revision_template(self._target):
             warnings.append(
                 f"The members keep the current administrator credentials. Revision {revision}"
@@ -106,6 +112,12 @@ class Rollback(RollingUpdate):
                 ctx, observation, None if staged.changed else [each.ordinal for each in outdated]
             )
 
+    def _find_backup(self, image: str) -> Manifest | None:
+        from ...backups.store import BackupStore  # most rollbacks do not load the backup package
+
+        manifests = BackupStore(self.ctx.kube, self.ctx.namespace, self.ctx.name).list_usable_manifests()
+        return next((each for each in manifests if each.cluster.image == image), None)
+
     def act(self) -> Object:
         """Stage the earlier template, unless a killed run has done so, and restart the members."""
         if self._staged.changed:
@@ -114,8 +126,9 @@ class Rollback(RollingUpdate):
 
     def _stage_template(self) -> None:
         ctx, kube, staged = self.ctx, self.ctx.kube, self._staged
-        image = ctx.profile.find_container(self._template["spec"])["image"]
-        pre_pull_rollback_image(kube, ctx.profile, staged.patched_statefulset, image, self._pods, ctx.log)
+        pre_pull_rollback_image(
+            kube, ctx.profile, staged.patched_statefulset, self.image, self._pods, ctx.log
+        )
         self._change.open_engine_port(dry_run=False)
         stage.apply_config_maps(kube, self._config_maps, force=False)
         # The revision mounts its own copy, so another tool may keep the cluster's main ConfigMap.

@@ -10,6 +10,7 @@ from dataclasses import replace
 from ...base.aliases import Object
 from ...base.errors import PcError
 from ...cluster.advice import adapt_hints_to_cluster
+from ...cluster.members import find_unfinished_offline_upgrade
 from ...cluster.model import Health, Observation, Reason
 from ...cluster.names import is_terminating
 from ...engine.context import ModuleContext
@@ -26,7 +27,8 @@ def explain_health_problems(
     An account that is not allowed to read the evidence for a cause gets only the other findings.
     """
     health = adapt_hints_to_cluster(observation, health, ctx.namespace)
-    cause = find_unfinished_restore(ctx)  # also with healthy members, which serve while it fills volumes
+    # Also with healthy members, which serve while a restore fills volumes.
+    cause = find_unfinished_offline_upgrade(statefulset) or find_unfinished_restore(ctx)
     with contextlib.suppress(PcError):
         if statefulset is None:
             cause = cause or _find_namespace_deletion(ctx)

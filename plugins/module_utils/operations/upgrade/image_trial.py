@@ -52,7 +52,7 @@ def try_image(
         return untried
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
     pods = views.find_owned_pods(ctx.kube.list_objects("Pod", ctx.namespace).items, statefulset).values()
-    running = list_running_images(pods, name)
+    running = member_images = list_running_images(pods, name)
     raise_first(
         [
             *ImageFacts(ctx.profile).check_version_change(running, image, options.allow_downgrade, True),
@@ -69,7 +69,7 @@ def try_image(
         seconds = read_stored_seconds(read_members(ctx, must_be_healthy=False))
         protections += list_broker_protections(broker, seconds)
     trial = ImageTrial(ctx, facts, replace_pod_template(statefulset, template), image, running)
-    saved, lines = approve_image(trial, statefulset, protections)
+    saved, lines = approve_image(trial, statefulset, protections, member_images)
     # The caller's plan is based on the earlier spec, so its write must still fail after any other edit.
     metadata = statefulset["metadata"] | {"annotations": saved["metadata"].get("annotations", {})}
     return TriedImage({**statefulset, "metadata": metadata}, trial.facts, lines)

@@ -45,6 +45,7 @@ class UpgradeRecorder:
             ended=None,
             state="rolling",
             clients_feel=ctx.profile.client_impact_warning,
+            user=ctx.username,
         )
 
     def record_update_start(self, first_observation: Observation, options: UpgradeOptions) -> None:

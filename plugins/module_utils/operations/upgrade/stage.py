@@ -18,6 +18,7 @@ from ...engine.context import ModuleContext
 from ...engine.new_pods.new_pod_check import check_member_update
 from ...engine.new_pods.placeholders import FitCheck, check_requests_fit_on_a_node
 from ...engine.observers import build_health_limits, create_observer
+from ...engine.operation import Operation, run_operation
 from ...k8s.client import Kube
 from ...k8s.statefulset_patch import patch_unless_edited
 from ...migrate import agent_update, stamp
@@ -122,10 +123,23 @@ def check_preconditions(
             options.allow_downgrade,
             options.allow_unknown_version,
         ),
+        *facts.check_rolling_update(running_images, container["image"]),
         *check_requests_fit_on_a_node(kube, container, sizing.MEMBER),
         *pod_errors,
         *checks.check_update_can_start(observation, health, staged.statefulset, container["image"]),
     ]
+
+
+def defer_if_offline(ctx: ModuleContext, operation: Operation) -> Object:
+    """Run an operation. With the option ``defer_offline``, report work for an offline upgrade as a result."""
+    try:
+        return {"offline": False, **run_operation(operation)}
+    except Refused as error:
+        if not (
+            ctx.params["defer_offline"] and error.reason in ("offline_upgrade_needed", "upgrade_unfinished")
+        ):
+            raise
+        return {"offline": True, "changed": False}
 
 
 def check_staged_storage_format(ctx: ModuleContext, statefulset: Object) -> list[Refused]:

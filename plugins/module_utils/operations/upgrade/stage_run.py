@@ -19,7 +19,7 @@ from ...engine.lock import raise_if_restore_unfinished
 from ...engine.manual_scaling import detect_manual_scaling
 from ...engine.message_watch import warn_before_stopping
 from ...engine.new_pods.placeholders import FitCheck
-from ...engine.operation import Operation, Plan, run_operation
+from ...engine.operation import Operation, Plan
 from ...engine.resize_rules import is_resource_only_change
 from ...engine.restart_costs import read_restart_costs
 from ...engine.service_removal import forecast_client_stall
@@ -85,7 +85,7 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
 
     The template is checked first, and its image is pulled on the members' nodes.
     """
-    return run_operation(Staging(ctx))
+    return stage.defer_if_offline(ctx, Staging(ctx))
 
 
 class Staging(Operation):

@@ -6,11 +6,11 @@ from __future__ import annotations
 
 from ...base.aliases import Object
 from ...base.errors import BadInput, raise_first
-from ...broker.findings import add_warning_if_outdated
 from ...cluster.model import Observation
 from ...engine.context import ModuleContext
 from ...engine.operation import Plan, run_operation
 from ...k8s.client import require_statefulset
+from .broker_step import continue_with_broker
 from .repair_run import repair_crashed_members
 from .resize_run import resize_pods_in_place
 from .run import RollingUpdate, build_upgrade_options, validate_timing_options
@@ -19,8 +19,7 @@ from .stage import check_staged_storage_format
 
 def update_requested_members(ctx: ModuleContext) -> Object:
     """Update members to the new pod template, and return the module's result."""
-    result = run_operation(MemberUpdate(ctx))
-    return result if ctx.check_mode else add_warning_if_outdated(ctx, result)
+    return continue_with_broker(ctx, run_operation(MemberUpdate(ctx)), ctx.params["planned_image"])
 
 
 class MemberUpdate(RollingUpdate):

@@ -16,6 +16,7 @@ from ...cluster import history
 from ...cluster.image_facts import ImageFacts
 from ...cluster.model import Pod
 from ...cluster.names import get_annotation
+from ...records.manifest import Manifest
 from ...server.profiles import Profile
 
 
@@ -27,16 +28,22 @@ def check_update_can_continue(profile: Profile, statefulset: Object, pods: t.Seq
     hint = "Undo the unfinished update with the ``rollback`` playbook."
     image = profile.find_template_container(statefulset)["image"]
     facts = ImageFacts.from_statefulset(profile, statefulset)
-    errors = facts.check_storage_format([pod.image for pod in pods], image)
+    running = [pod.image for pod in pods]
+    errors = facts.check_storage_format(running, image) or facts.check_rolling_update(running, image)
     return [Refused(error.reason, str(error), hint) for error in errors]
 
 
 def check_rollback(
-    profile: Profile, statefulset: Object, pods: t.Sequence[Pod], target: Object
+    profile: Profile,
+    statefulset: Object,
+    pods: t.Sequence[Pod],
+    target: Object,
+    find_backup: t.Callable[[str], Manifest | None] = lambda _image: None,
 ) -> tuple[list[Refused], list[str]]:
     """Return the errors and the warnings about the storage format for a rollback.
 
     :param target: the ControllerRevision to return to.
+    :param find_backup: returns the newest usable backup that was made with an image.
     """
     image = profile.find_container(history.get_revision_template(target)["spec"])["image"]
     facts = ImageFacts.from_statefulset(profile, statefulset)
@@ -50,8 +57,15 @@ def check_rollback(
             " stays unhealthy, or restore a backup."
         )
         return [], [warning]
+    if not errors:
+        return facts.check_rolling_update([pod.image for pod in pods], image), []
+    backup, subject = find_backup(image), "a backup that was made with it"
+    if backup:
+        subject = (
+            f"backup {backup.id}, which loses all messages, sessions and users from after {backup.created}"
+        )
     hint = (
-        "To return to that version, restore a backup that was made with it: use the playbooks"
+        f"To return to that version, restore {subject}: use the playbooks"
         " ``robustmq.placement_center.destroy``, which keeps the PVCs and backups, and"
         " ``robustmq.placement_center.restore``."
     )
