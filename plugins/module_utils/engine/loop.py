@@ -243,12 +243,17 @@ class LoopOperation(Operation, t.Generic[S]):
         self.result |= self.write_watch.build_result()
         if is_needed:
             receipt = self.build_receipt(ending, started_at, ctx.kube.now())
-            path, concerns = receipts_and_events.save_receipt(ctx.kube, receipt, ctx.params["receipt_dest"])
-            self.result["receipt_path"] = path
-            self.add_concerns([*concerns, *write_event(ctx, ending)])
+            self.result["receipt_path"], concerns = save_receipt_and_event(ctx, receipt, ending)
+            self.add_concerns(concerns)
 
 
-def write_event(ctx: ModuleContext, ending: Ending) -> list[Reason]:
+def save_receipt_and_event(ctx: ModuleContext, receipt: Receipt, ending: Ending) -> tuple[str, list[Reason]]:
+    """Return the path of the receipt's file, and a warning for each write that has failed."""
+    path, concerns = receipts_and_events.save_receipt(ctx.kube, receipt, ctx.params.get("receipt_dest", ""))
+    return path, [*concerns, *_write_event(ctx, ending)]
+
+
+def _write_event(ctx: ModuleContext, ending: Ending) -> list[Reason]:
     """Write the Event on the StatefulSet, and return a warning if that failed."""
     try:
         statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)

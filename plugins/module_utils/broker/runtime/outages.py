@@ -14,6 +14,7 @@ from ...cluster.broker_names import CONTAINER, STOPPED_ANNOTATION, get_pod_name
 from ...cluster.managed_broker import Broker
 from ...engine import receipts_and_events
 from ...engine.context import ModuleContext
+from ...engine.loop import Ending, save_receipt_and_event
 from ...engine.receipt import Receipt
 from ...k8s.objects import get_condition
 from ...records.annotations import BrokerStop
@@ -78,7 +79,9 @@ def record_end(ctx: ModuleContext, broker: Broker, failure_code: str = "") -> No
         broker=figures,
         user=ctx.username,
     )
-    path, concerns = receipts_and_events.save_receipt(ctx.kube, receipt, ctx.params.get("receipt_dest", ""))
+    summary = f"The broker serves again after {figures['outage_seconds']} s. Cause of its stop: {stop.cause}."
+    ending = Ending(receipt.state, summary, failure_code, event_reason="broker_restarted")
+    path, concerns = save_receipt_and_event(ctx, receipt, ending)
     ctx.warnings.extend(f"{each.code}: {each.message}" for each in concerns)
     ctx.broker_restarts.append({**figures, "receipt_path": path})
 

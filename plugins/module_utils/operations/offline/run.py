@@ -11,10 +11,9 @@ from ...cluster import history, views
 from ...cluster.image_facts import ImageFacts
 from ...cluster.managed_broker import find_managed_broker
 from ...copies.trial.rules import explain_missing_rollback
-from ...engine import receipts_and_events
 from ...engine.context import ModuleContext
 from ...engine.image_switch import get_image
-from ...engine.loop import Ending, write_event
+from ...engine.loop import Ending, save_receipt_and_event
 from ...engine.observers import create_observer
 from ...engine.operation import Operation, Plan, is_operation_confirmed, run_operation
 from ...engine.receipt import Receipt
@@ -184,7 +183,5 @@ class OfflineUpgrade(Operation):
             facts=facts,
             user=ctx.username,
         )
-        result["receipt_path"], concerns = receipts_and_events.save_receipt(
-            ctx.kube, receipt, ctx.params["receipt_dest"]
-        )
-        ctx.warnings.extend(f"{each.code}: {each.message}" for each in (*concerns, *write_event(ctx, ending)))
+        result["receipt_path"], concerns = save_receipt_and_event(ctx, receipt, ending)
+        ctx.warnings.extend(f"{each.code}: {each.message}" for each in concerns)

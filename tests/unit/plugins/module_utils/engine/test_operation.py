@@ -57,6 +57,9 @@ class FakeKube:
     def now(self):
         return 1.0
 
+    def read_username(self):
+        return "ada"
+
     def get(self, kind, *_where):
         return STATEFULSET if kind == "StatefulSet" else None
 
@@ -132,7 +135,7 @@ def test_successful_operation_stores_a_receipt_creates_an_event_and_releases_the
     kube = FakeKube()
     result = run_operation(ScriptedOperation(kube, [WRITE, Done()]))
     assert (result["changed"], result["state"], result["summary"]) == (True, "done", "finished")
-    assert kube.read_receipt()["facts"] == {"plan": ["one step"]}
+    assert (kube.read_receipt()["facts"], kube.read_receipt()["user"]) == ({"plan": ["one step"]}, "ada")
     assert (kube.created["Event"]["type"], kube.created["Event"]["reason"]) == ("Normal", "Expand")
     assert kube.lease_released
 

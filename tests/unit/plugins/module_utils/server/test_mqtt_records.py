@@ -24,7 +24,6 @@ from tests.integration.support.members.broker_records import NO, YES, encode_bin
         ["host:1883"] * 11,
         ["host:1228", *[""] * 10],
         [*["host:1883"] * 11, 0],
-        [*["host:1883"] * 11, 1, "host", "host:9092"],
         [*["host:1883"] * 11, 2, "a", "host:9092", "b", "host:9093"],
     ],
 )
@@ -34,6 +33,12 @@ def test_broker_registration_decodes_to_its_id_and_host_with_any_number_of_liste
     for length in range(len(record)):
         with pytest.raises(MalformedReply):
             shards.decode_broker(record[:length])
+
+
+def test_tenant_with_the_name_of_the_host_is_not_taken_for_the_broker():
+    listeners = [*["host:1883"] * 11, 1, "host", "host:9092"]
+    record = encode_bincode(2, "broker", "engine", *listeners, 102, "host", "host:1228")
+    assert shards.decode_broker(record) == (102, "host")
 
 
 def test_decoded_mqtt_user_checks_a_password_against_its_salted_hash_and_omits_the_hash_from_repr():
