@@ -12,7 +12,7 @@ SCENARIOS ?= $(if $(CORE),default)
 ONLY_CORE := $(if $(CORE),-m core)
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test test-changed test-all lint unit sanity package release docs reference matrix testbed-lint testbed-checks build up down integration molecule nodes total-loss kubernetes vm bench bench-drain bench-unattended bench-outages bench-aged bench-next chaos real env pins clean
+.PHONY: help demo test test-changed test-all lint unit sanity package release docs reference matrix testbed-lint testbed-checks build up down integration molecule nodes total-loss kubernetes vm bench bench-drain bench-unattended bench-outages bench-aged bench-next bench-offline chaos real env pins clean
 
 help:  ## Show this list
 	@$(PYTHON) -m tools.make_help $(firstword $(MAKEFILE_LIST))
@@ -111,6 +111,9 @@ bench-aged:  ## Age a real cluster on four nodes, run operations on it, and plot
 bench-next:  ## Measure an upgrade to an unknown release on four nodes; takes SERVER=PATH, NEXT=PATH and OPTIONS="..."
 	@$(TESTBED) up --nodes 4
 	@$(INSIDE) python -m tests.bench.next_release $(OPTIONS)
+
+bench-offline: up  ## Measure an upgrade to a release that cannot run beside the current one; takes SERVER=PATH and NEXT=PATH
+	@$(INSIDE) python -m tests.bench.offline_upgrade
 
 chaos: up  ## Test with damaged input, then inject random faults and check for lost writes, lost messages and false alarms
 	@INPUTS=100000 $(INSIDE) pytest -n 2 -q -k corrupted_documents tests/unit/plugins/module_utils/base/test_untrusted.py

@@ -79,7 +79,7 @@ def import_server() -> Server:
 
 
 @contextlib.contextmanager
-def _start_workload(name: str, **variables: object) -> t.Iterator[tuple[RealCluster, Sensors]]:
+def start_workload(name: str, **variables: object) -> t.Iterator[tuple[RealCluster, Sensors]]:
     """Yield new members with a broker and running sensors. Save their logs and delete them afterwards."""
     cluster = RealCluster.for_server(import_server(), f"bench-clients-{name}")
     settings = json.loads(os.environ.get("DEPLOY_VARIABLES", "{}")) | variables
@@ -132,14 +132,14 @@ def _run_upgrades(cluster: RealCluster, sensors: Sensors, change: Change, count:
 
 @functools.cache
 def _measure_upgrades(change: Change, rounds: int) -> list[Upgrade]:
-    with _start_workload(change) as (cluster, sensors):
+    with start_workload(change) as (cluster, sensors):
         return _run_upgrades(cluster, sensors, change, rounds)
 
 
 @functools.cache
 def _measure_kubectl_rollout() -> SensorFigures:
     """Roll out the next image on a plain StatefulSet. There is one round, as it can damage a member."""
-    with _start_workload("kubectl", **PLAIN, **NO_SCRIPTS) as (cluster, sensors):
+    with start_workload("kubectl", **PLAIN, **NO_SCRIPTS) as (cluster, sensors):
         target = ("statefulset", NAME, "-n", cluster.namespace)
         changes = {
             "/spec/updateStrategy": {"type": "RollingUpdate"},
@@ -194,7 +194,7 @@ def measure_reported_gap(rounds: int) -> t.Iterator[bool]:
 def measure_loss() -> t.Iterator[bool]:
     """Yield whether repeated upgrades under a key-value writer lose nothing and need no repair."""
     count = int(os.environ.get("UPGRADES", "10"))
-    with _start_workload("loss") as (cluster, sensors):
+    with start_workload("loss") as (cluster, sensors):
         start = time.monotonic()
         with RealWriter(cluster) as writer:
             upgrades = _run_upgrades(cluster, sensors, "image", count)

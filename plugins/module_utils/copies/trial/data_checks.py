@@ -11,7 +11,7 @@ from ...cluster.broker_names import BROKER_ID
 from ...cluster.image_facts import ROLLBACK, TOGETHER, UPGRADE
 from . import samples
 from .samples import Sample
-from .servers import MEMBER_IDS, CheckFailed, ServerExited, Servers, TrialBlocked
+from .servers import MEMBER_IDS, CheckFailed, ServerExited, Servers, TrialBlocked, choose_other_name
 
 # The third member keeps the old image, and so follows a new leader.
 LEADER, FOLLOWER = MEMBER_IDS[:2]
@@ -20,9 +20,9 @@ LEADER, FOLLOWER = MEMBER_IDS[:2]
 class DataTest:
     """The test of one change of image. Each attempt needs a new test cluster."""
 
-    def __init__(self, old_image: str, new_image: str, other_name: str) -> None:
-        """Prepare the test. ``other_name`` is another name of the new image."""
-        self._old, self._new, self._other_name = old_image, new_image, other_name
+    def __init__(self, old_image: str, new_image: str) -> None:
+        """Prepare the test. Both names have a digest."""
+        self._old, self._new = old_image, new_image
         self._step = ""  # the latest one, for the text of a failure
         self.certain: dict[str, str] = {}  # the failures that a slow node cannot have caused
 
@@ -37,26 +37,34 @@ class DataTest:
         except CheckFailed as error:
             raise TrialBlocked(f"With the running image, {error}") from error
 
-        failures, latest = dict(self.certain), first
+        failures, latest = {key: text for key, text in self.certain.items() if key == TOGETHER}, first
         try:
             if not failures:
                 latest = self._upgrade_one_by_one(servers, first)
         except CheckFailed as error:
-            failures[TOGETHER] = f"after {self._step}, {error}"
-            if isinstance(error, ServerExited):
-                self.certain = dict(failures)
+            failures[TOGETHER] = self._describe(TOGETHER, error)
         check = UPGRADE
         try:
             if failures:
                 latest = self._upgrade_all_at_once(servers, first)
             check, self._step = ROLLBACK, "the return to the earlier image"
-            servers.restart(self._old, *(servers.pods if failures else (FOLLOWER, LEADER, BROKER_ID)))
+            if failures:
+                servers.restart_all_twice(self._old)
+            else:
+                servers.restart(self._old, FOLLOWER, LEADER, BROKER_ID)
             for sample in (first, latest):
                 samples.check_records(servers, sample)
             samples.check_messages(servers, latest)
         except CheckFailed as error:
-            failures[check] = f"after {self._step}, {error}"
+            failures[check] = self._describe(check, error)
         return failures
+
+    def _describe(self, check: str, error: CheckFailed) -> str:
+        text = f"after {self._step}, {error}"
+        # A failed offline upgrade is repeated, because the attempt at a rolling update may have caused it.
+        if isinstance(error, ServerExited) and check != UPGRADE:
+            self.certain[check] = text
+        return text
 
     def _upgrade_one_by_one(self, servers: Servers, first: Sample) -> Sample:
         with servers.forbidding_exits():
@@ -77,7 +85,7 @@ class DataTest:
 
     def _upgrade_all_at_once(self, servers: Servers, first: Sample) -> Sample:
         self._step = "the upgrade of all servers at once"
-        servers.restart(self._other_name, *servers.pods)  # a new name also ends a back-off
+        servers.restart_all_twice(choose_other_name(self._new))
         samples.check_records(servers, first)
         samples.check_messages(servers, first)
         latest = samples.store(servers)

@@ -19,7 +19,7 @@ from ...records.annotations import TrialRecord
 from ...render import agent_code
 from ...server.duties import BROKER_DUTIES, LOG_HOLD, LOST_WRITES, MEMBER_DUTIES
 from . import data_checks, duty_checks, rules, samples
-from .servers import CheckFailed, Servers, TrialBlocked
+from .servers import CheckFailed, Servers, TrialBlocked, choose_other_name
 
 IMAGE_TIMEOUT_SECONDS = 300
 ALL_DUTIES = frozenset((*MEMBER_DUTIES, *BROKER_DUTIES))
@@ -110,7 +110,7 @@ class ImageTrial:
         if _get_digest(old) == _get_digest(new):
             return {}
 
-        data_test = data_checks.DataTest(old, new, self._choose_other_name(new))
+        data_test = data_checks.DataTest(old, new)
 
         def test() -> dict[str, str]:
             with self._create_servers("upgrading and rolling back a test cluster") as servers:
@@ -128,12 +128,8 @@ class ImageTrial:
                 samples.store_user(servers)
         return failures
 
-    def _choose_other_name(self, reference: str) -> str:
-        # Kubernetes ignores a tag in front of a digest, but restarts a container whose image name changes.
-        return self.image if self.image != reference else self.image.replace("@", ":trial@")
-
     def _test_duties(self, new: str) -> dict[str, str]:
-        other_name = self._choose_other_name(new)
+        other_name = choose_other_name(new)
 
         def test_without(failures: dict[str, str]) -> dict[str, str]:
             duties = ALL_DUTIES - failures.keys()

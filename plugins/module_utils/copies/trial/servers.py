@@ -26,6 +26,7 @@ from ...cluster.server_files import ServerFiles, encode
 from ...engine import helper_pods
 from ...engine.clients.model import BrokerLogin, ProbeDisconnected, ProbeFailure
 from ...engine.clients.mqtt_connection import HAS_PAHO, MqttConnection
+from ...engine.new_pods.image_digests import get_image_reference
 from ...engine.pending_pods import has_ended, has_image_error
 from ...k8s.client import Kube
 from ...k8s.objects import get_container_status
@@ -59,6 +60,15 @@ class TrialBlocked(Exception):
     """The servers cannot run or cannot be reached, which says nothing about their image."""
 
 
+def choose_other_name(reference: str) -> str:
+    """Return a new name for an image name that has a digest and no tag.
+
+    Kubernetes ignores a tag in front of a digest. But it restarts a container whose image name changes, and
+    a name that it has not seen has no back-off.
+    """
+    return reference.replace("@", f":trial-{secrets.token_hex(4)}@")
+
+
 @dataclass
 class Servers:
     """The pods of one test cluster. Its methods raise CheckFailed or TrialBlocked."""
@@ -71,6 +81,7 @@ class Servers:
     pods: dict[int, Object] = field(default_factory=dict)  # by node id
     _planned_restarts: dict[int, int] = field(default_factory=dict)
     _is_exit_forbidden: bool = False
+    _max_crashes: int = MAX_CRASHES
 
     @property
     def namespace(self) -> str:
@@ -173,6 +184,19 @@ class Servers:
         self.switch_image(image, *node_ids)
         self.wait_until_started(*node_ids, seconds=seconds)
 
+    def restart_all_twice(self, image: str, seconds: float = CHECK_SECONDS) -> None:
+        """Give all servers an image that cannot run beside the current one.
+
+        A server reads the other nodes' records only at its start, and skips those of another format. So it
+        knows all of its peers only from its second start.
+        """
+        self._max_crashes = 1  # only for a server that starts before an old one has stopped
+        self.switch_image(image, *self.pods)
+        self.wait_until_started(*self.member_ids, seconds=seconds)
+        member = self.member_ids[0]
+        reference = get_image_reference(self.pods[member], self.get_container(member)["name"])
+        self.restart(choose_other_name(reference), *self.pods, seconds=seconds)
+
     @contextlib.contextmanager
     def forbidding_exits(self) -> t.Iterator[None]:
         """Fail at the first exit during a ``with`` block. That is right only while a quorum keeps running."""
@@ -243,5 +267,5 @@ class Servers:
             restarts = status.get("restartCount", 0) - self._planned_restarts.get(node_id, 0)
             has_stopped = "running" not in status.get("state", {})
             has_exited = restarts > 0 or (restarts == 0 and "terminated" in status.get("state", {}))
-            if (has_exited and self._is_exit_forbidden) or (restarts >= MAX_CRASHES and has_stopped):
+            if (has_exited and self._is_exit_forbidden) or (restarts >= self._max_crashes and has_stopped):
                 raise ServerExited(last_exit or "the server kept exiting")

@@ -97,7 +97,10 @@ def _upgrade(
             tester.log(
                 f"upgrading test pod {', '.join(map(servers.get_pod_name, node_ids))} to image {image}"
             )
-            servers.restart(image, *node_ids, seconds=tester.waiter.timeout_seconds)
+            if is_offline:
+                servers.restart_all_twice(image, tester.waiter.timeout_seconds)
+            else:
+                servers.restart(image, *node_ids, seconds=tester.waiter.timeout_seconds)
             tester.verify_members_again()
         if sample:
             if count and not broker.count_readable_topics(servers, topics):

@@ -27,7 +27,7 @@ from ...records.manifest import Manifest
 from ...records.state_annotations import PHASE_RESTORING, PHASE_STARTING, OfflineUpgradeRecord
 from ..upgrade import stage
 from ..upgrade.pull import pre_pull_image
-from . import checks, other_operations, templates
+from . import checks, decide, other_operations, templates
 from .decide import Step
 
 
@@ -112,11 +112,16 @@ class Executor:
 
     def _verify(self) -> None:
         ctx, record = self._ctx, self.record
+        manifest = self._read_manifest(record.backup)
         ctx.log(f"starting all members with image {record.image}")
         self._stop_broker()
         other_operations.start_members(ctx)
+        if decide.members_may_store_messages(manifest.shards):  # see ``Servers.restart_all_twice``
+            ctx.log("restarting all members, so that their storage engines find each other")
+            other_operations.stop_members(ctx)
+            other_operations.start_members(ctx)
         observation, started_at = create_observer(ctx).observe(), time.monotonic()
-        checks.check_records(ctx, observation, self._read_manifest(record.backup))
+        checks.check_records(ctx, observation, manifest)
         if broker := self._find_broker():
             ctx.log("starting the broker without clients, to check its login and its messages")
             members = read_members(ctx, must_be_healthy=False)

@@ -14,6 +14,8 @@ import typing as t
 from ...base.aliases import Log
 from ...base.errors import PcError, end_sentence
 from ...base.reasons import get_rule
+from ...cluster.broker_names import BROKER_ID
+from ...records.manifest import ShardSummary
 from ...records.state_annotations import PHASE_RESTORING, PHASE_STARTING, PHASE_STOPPING
 
 
@@ -96,3 +98,8 @@ def _can_undo(progress: Progress, may_have_served: t.Callable[[], bool]) -> bool
     if failed is Step.OPEN:
         return not (progress.failed or progress.is_undone or may_have_served())
     return failed in (Step.SWITCH, Step.VERIFY)
+
+
+def members_may_store_messages(shards: ShardSummary | None) -> bool:
+    """Return False only if a backup has listed the message shards, and the broker leads all of them."""
+    return shards is None or any(row.node != BROKER_ID for row in (*shards.covered, *shards.not_covered))
