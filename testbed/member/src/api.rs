@@ -48,9 +48,13 @@ pub fn routes(app: Arc<App>) -> Router {
 }
 
 /// Lists the shards that `UpdateCache` has changed, with their retention.
-async fn list_shards(State(app): State<Arc<App>>) -> String {
+async fn list_shards(State(app): State<Arc<App>>, Json(filter): Json<Value>) -> String {
+    let Some(shard_name) = filter["shard_name"].as_str() else {
+        return format_outcome(Err("Offset state for a shard not initialized".into()), "");
+    };
     let build_row = |(name, seconds)| json!({"shard_info": {"shard_name": name, "config": {"retention_sec": seconds}}});
-    let rows: Vec<Value> = app.engine.retention_seconds.lock().unwrap().clone().into_iter().map(build_row).collect();
+    let shards = app.engine.retention_seconds.lock().unwrap().clone();
+    let rows: Vec<Value> = shards.into_iter().filter(|(name, _)| name == shard_name).map(build_row).collect();
     json!({"code": 0, "data": {"data": rows}, "error": null}).to_string()
 }
 

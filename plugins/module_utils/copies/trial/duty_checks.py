@@ -16,7 +16,7 @@ from ...base.aliases import Object
 from ...base.errors import Unreachable
 from ...cluster.broker_names import BROKER_ID
 from ...render.probes import build_agent_handler
-from ...server import calls, engine_role, protocol, retention, shards
+from ...server import calls, engine_reads, engine_role, protocol, retention, shards
 from ...server.broker_volume import START_KEY
 from ...server.duties import (
     BROKER_DUTIES,
@@ -87,7 +87,7 @@ def find_failures(servers: Servers, image: str, other_name: str, duties: t.Colle
         samples.check_messages(servers, sample)
     check(LOST_WRITES, lambda: _check_offset_moved(servers, skipping))
     check(ENGINE_ROLE, lambda: _check_placement(servers))
-    check(MESSAGE_RETENTION, lambda: _check_retention(servers))
+    check(MESSAGE_RETENTION, lambda: _check_retention(servers, sample.topic))
     check(TOPIC_REPAIR, lambda: _check_topic_repair(servers))
     return _read_problems(servers) | failures
 
@@ -116,6 +116,11 @@ def _write(servers: Servers, call: GrpcCall, count: int = 1) -> None:
             return list(pool.map(servers.build_client().write, [call] * count))
 
     servers.expect(f"the members did not accept the call {call.path.rpartition('/')[2]}", write_all)
+
+
+def _list_shards(servers: Servers, topic: str) -> list[shards.Shard]:
+    listed = read_all_shards(servers.kube, servers.namespace, servers.build_client().pods[0], servers.profile)
+    return [shard for shard in listed or () if shard.topic == topic]
 
 
 def _check_probe(servers: Servers, node_id: int, path: str) -> None:
@@ -222,8 +227,7 @@ def _check_placement(servers: Servers) -> None:
         topic = f"trial/{secrets.token_hex(4)}"
         with servers.connect(servers.superuser) as connection:
             samples.send(connection, topic, samples.NEW)
-        listed = read_all_shards(servers.kube, servers.namespace, members.pods[0], servers.profile) or ()
-        return {shard.leader for shard in listed if shard.topic == topic} == {BROKER_ID}
+        return {shard.leader for shard in _list_shards(servers, topic)} == {BROKER_ID}
 
     servers.expect("restarted members got new topics", is_new_topic_on_broker)
     # The topics of retained messages and wills are created in this way, and only with this duty.
@@ -236,9 +240,7 @@ def _check_topic_repair(servers: Servers) -> None:
     _write(servers, retention.build_permanent_topic_request(topic, secrets.token_hex(10), now))
 
     def is_repaired() -> bool:
-        pod = servers.build_client().pods[0]
-        listed = read_all_shards(servers.kube, servers.namespace, pod, servers.profile) or ()
-        if all(shard.topic != topic for shard in listed):
+        if not _list_shards(servers, topic):
             return False
         with servers.connect(servers.superuser) as connection:
             samples.send(connection, topic, samples.NEW)
@@ -247,16 +249,20 @@ def _check_topic_repair(servers: Servers) -> None:
     servers.expect("a topic without a shard was not repaired", is_repaired)
 
 
-def _check_retention(servers: Servers) -> None:
+def _check_retention(servers: Servers, topic: str) -> None:
     """Check the broker's view of its shards. A deletion would take ten minutes."""
 
     def is_shortened() -> bool:
+        # The list of all shards fails, because the shard of the duty internal-topics has no offsets.
+        names = [shard.name for shard in _list_shards(servers, topic)]
+        if not names:
+            return False
         reply = servers.kube.proxy(
             servers.namespace,
             servers.get_pod_name(BROKER_ID),
             servers.profile.http_port or 0,
-            "/api/storage-engine/shard/list",  # needs no login through a port-forward
-            b'{"topic_name": "trial"}',
+            engine_reads.SHARD_PATH,  # needs no login through a port-forward
+            engine_reads.build_shard_body(names[0]),
             {"Content-Type": "application/json"},
         )
         return bool(re.search(rb'"retention_sec": ?%d\b' % RETENTION_SECONDS, reply.body))
