@@ -21,7 +21,7 @@ class DataTest:
     """The test of one change of image. Each attempt needs a new test cluster."""
 
     def __init__(self, old_image: str, new_image: str) -> None:
-        """Prepare the test. Both names have a digest."""
+        """Prepare the test. Both images are named by their digests."""
         self._old, self._new = old_image, new_image
         self._step = ""  # the latest one, for the text of a failure
         self.certain: dict[str, str] = {}  # the failures that a slow node cannot have caused

@@ -60,13 +60,13 @@ class TrialBlocked(Exception):
     """The servers cannot run or cannot be reached, which says nothing about their image."""
 
 
-def choose_other_name(reference: str) -> str:
-    """Return a new name for an image name that has a digest and no tag.
+def choose_other_name(reference: str, number: int = 1) -> str:
+    """Return another name for an image's digest, or for the ID of an image that came from no registry.
 
-    Kubernetes ignores a tag in front of a digest. But it restarts a container whose image name changes, and
-    a name that it has not seen has no back-off.
+    The runtime ignores a tag in front of a digest, and accepts the start of an ID. The kubelet restarts a
+    container whose image name changes, without a back-off if the name is new.
     """
-    return reference.replace("@", f":trial-{secrets.token_hex(4)}@")
+    return reference.replace("@", f":trial-{number}@") if "@" in reference else reference[:-number]
 
 
 @dataclass
@@ -195,7 +195,7 @@ class Servers:
         self.wait_until_started(*self.member_ids, seconds=seconds)
         member = self.member_ids[0]
         reference = get_image_reference(self.pods[member], self.get_container(member)["name"])
-        self.restart(choose_other_name(reference), *self.pods, seconds=seconds)
+        self.restart(choose_other_name(reference, 2), *self.pods, seconds=seconds)
 
     @contextlib.contextmanager
     def forbidding_exits(self) -> t.Iterator[None]:
