@@ -74,8 +74,9 @@ def describe_wait_by_reasons(reasons: t.Sequence[_Reason], namespace: str = "") 
 
 
 def list_current_waits() -> list[WaitDescription]:
-    """Return the innermost described wait of each thread, without duplicates."""
-    return list(dict.fromkeys(filter(None, _waits_by_thread.copy().values())))
+    """Return the innermost described wait of each running thread, without duplicates."""
+    waits = (_waits_by_thread.get(thread.ident or 0) for thread in threading.enumerate())
+    return list(dict.fromkeys(filter(None, waits)))
 
 
 def poll_until_timeout(

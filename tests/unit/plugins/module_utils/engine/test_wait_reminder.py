@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import ast
 import pathlib
+import threading
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base import wait
@@ -71,3 +72,10 @@ def test_every_polling_loop_in_module_utils_reports_what_it_is_waiting_for():
         if isinstance(node, ast.For) and ".poll(" in ast.unparse(node.iter)
     }
     assert loops and [place for place, code in loops.items() if "describe_wait" not in code] == []
+
+
+def test_wait_of_a_thread_that_has_ended_is_not_listed():
+    thread = threading.Thread(target=wait.describe_wait, args=("ended",))
+    thread.start()
+    thread.join()
+    assert wait.list_current_waits() == []
