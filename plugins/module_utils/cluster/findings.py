@@ -138,7 +138,7 @@ def _check_service_routes_only_to_members(observation: Observation) -> t.Iterato
 
 def _check_pdbs(observation: Observation) -> t.Iterator[Reason]:
     pods = [member.pod for member in observation.members if member.pod]
-    all_ready = len(pods) == len(observation.members) and all(pod.ready for pod in pods)
+    all_ready = 0 < len(pods) == len(observation.members) and all(pod.ready for pod in pods)
     pdbs = observation.pdbs or ()
     if len(pdbs) > 1:
         pdb_names = " and ".join(sorted(pdb.name for pdb in pdbs))

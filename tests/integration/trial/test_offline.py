@@ -35,7 +35,13 @@ def assert_serves_with(members, broker, image):
     }
     assert_messages_kept(broker)
     assert_fully_protected(members)
-    assert not {"upgrade_unfinished", "broker_outdated", "duty_failed"} & set(run_status(members)["codes"])
+    health = run_status(members)
+    assert health["healthy"] and not {"broker_outdated", "duty_failed"} & set(health["codes"])
+
+
+def assert_status_names_the_upgrade(members):
+    health = run_status(members)
+    assert health["reasons"][0]["code"] == "upgrade_unfinished" and "budget_exhausted" not in health["codes"]
 
 
 def kill_at(members, text, playbook="upgrade", **variables):
@@ -77,7 +83,7 @@ def test_image_that_loses_messages_only_in_production_is_undone_also_if_the_undo
     tag_in_mirror(members, format_faulty_image_name("apart-misreads"))
     run.wait_until(lambda: members.find("configmap", f"{NAME}-restore"), "the restore's journal", seconds=600)
     run.kill()
-    assert "upgrade_unfinished" in run_status(members)["codes"]
+    assert_status_names_the_upgrade(members)
     failure = members.play("upgrade", pc_image=image).failure()
     assert (failure["reason"], failure["state"]) == ("storage_format_moved", "rolled_back")
     assert_serves_with(members, broker, members.server.image)
@@ -94,7 +100,7 @@ def test_killed_offline_upgrade_blocks_other_playbooks_and_is_undone_or_finished
     assert_messages_kept(broker)
 
     kill_at(members, MEMBERS_START, pc_image=image, **CONFIRMED)
-    assert "upgrade_unfinished" in run_status(members)["codes"]
+    assert_status_names_the_upgrade(members)
     backup_id = members.play_successfully("upgrade").last_result("pc_offline_upgrade")["backup"]
     create_backup(members)
     failure = members.play("rollback", **CONFIRMED).failure()
