@@ -93,10 +93,12 @@ def start_workload(name: str, **variables: object) -> t.Iterator[tuple[RealClust
         broker: Broker
         if settings.get("pc_member_services", True):
             broker = ManagedBroker.deploy(cluster, **settings)
+            address = cluster.get("service", "broker")["spec"]["clusterIP"]  # outlasts the broker's pod
         else:
             folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
             broker = Broker.install(cluster, folder, settings.get("pc_storage_class", "ssd"))
-        sensors = Sensors(broker.address, broker.superuser, int(os.environ.get("SENSORS", "100")))
+            address = broker.address
+        sensors = Sensors(address, broker.superuser, int(os.environ.get("SENSORS", "100")))
         yield cluster, stack.enter_context(sensors)
 
 

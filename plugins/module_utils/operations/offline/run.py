@@ -24,8 +24,9 @@ from ..upgrade import patches, stage
 from . import checks, decide, other_operations, templates
 from .act import Executor, read_record
 
-# The outage has a backup, and four starts of a server: its test server, the members, and the broker twice.
-BACKUP_SECONDS, SERVER_STARTS = 20, 4
+# The outage has a verified backup, and six steps that each take about as long as a member's restart: the
+# followers stop, the leader stops, the members start, they elect leaders, and the broker starts twice.
+BACKUP_SECONDS, SERVER_STEPS = 40, 6
 
 
 def upgrade_offline(ctx: ModuleContext) -> Object:
@@ -115,7 +116,7 @@ class OfflineUpgrade(Operation):
         costs = read_restart_costs(
             ctx.kube, ctx.namespace, create_observer(ctx).observe(), ctx.profile, config_map
         )
-        return float(BACKUP_SECONDS + SERVER_STARTS * costs.downtime_ms / 1000 + ctx.params["stable_seconds"])
+        return float(BACKUP_SECONDS + SERVER_STEPS * costs.downtime_ms / 1000 + ctx.params["stable_seconds"])
 
     def check(self) -> None:
         """Show the plan, and require the confirmation."""
