@@ -121,6 +121,11 @@ shared:  # YAML anchors for the rest of the file; the client ignores this key
       variable: pc_confirm
       question_name: Confirm the cluster's name (pc_confirm)
       question_description: Needed only if the plan asks for it.
+    - &update_broker
+      <<: *flag
+      variable: pc_update_broker
+      question_name: Give the broker the members' image too (pc_update_broker)
+      question_description: That disconnects all MQTT clients. The default is false.
     - &messages
       <<: *text
       variable: pc_discard_messages
@@ -402,6 +407,8 @@ job_templates:
           - *write_probe
           - *bring_image
           - *in_place
+          - *update_broker
+          - *confirm
     natural_key: *upgrade
   - <<: *template
     name: placement-center upgrade of the first member
@@ -453,6 +460,8 @@ job_templates:
           - *stable
           - *timeout
           - *write_probe
+          - *update_broker
+          - *confirm
     natural_key: *rollback
   - <<: *template
     name: placement-center restart

@@ -132,7 +132,8 @@ receipt_path:
   returned: success, unconfirmed or undone
 summary:
   description: The outcome, or the lines of the plan.
-  type: raw
+  type: list
+  elements: str
   returned: success
 reason:
   description: Stable reason code that identifies why the task failed.

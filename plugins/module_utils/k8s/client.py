@@ -309,7 +309,7 @@ class Kube:
             )
             or {}
         )
-        return str(review["status"]["userInfo"]["username"])
+        return str(review.get("status", {}).get("userInfo", {}).get("username", ""))
 
     def is_reachable(self, timeout_seconds: float = 1.0) -> bool:
         """Return whether the API server responds to a single request, without retries."""

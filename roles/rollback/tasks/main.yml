@@ -6,7 +6,7 @@
     rollback_results: >-
       {{ [rollback_offline | default({}), rollback_rest | default({}) if rollback_offline | default({}) is not failed else {}]
          if (rollback_steps | default({})).offline | default(false) else [rollback_steps | default({})] }}
-    rollback_failure: "{{ rollback_results | select('failed') | first | default({}) }}"
+    rollback_failure: "{{ (rollback_results | select('failed') | list + [{}]) | first }}"
     rollback_variables_note: >-
       Undo the change in your variables too, such as the new image. Otherwise the next run of deploy or upgrade applies that change again.
   block:

@@ -58,7 +58,7 @@ class OfflineUpgrade(Operation):
         self.result = {"plan": [], "backup": record.backup, "receipt_path": ""}
         if record.image == record.previous_image:
             return Plan(
-                False, {"state": "done", "summary": f"The members already have image {record.image}."}
+                False, {"state": "done", "summary": [f"The members already have image {record.image}."]}
             )
         if self._is_undo_requested or record.phase == PHASE_RESTORING:
             lines = [f"Undo the unfinished offline upgrade, and return to image {record.previous_image}."]
@@ -147,12 +147,12 @@ class OfflineUpgrade(Operation):
                 f"All servers run image {record.image}. Backup {record.backup} has the data from before."
             )
             self._ending = Ending("done", summary)
-            return {**result, "state": "done", "summary": summary}
+            return {**result, "state": "done", "summary": [summary]}
         summary = f"The cluster runs image {record.previous_image} again, with all its data."
         result |= {"state": "rolled_back", "kept": executor.kept}
         if self._is_undo_requested:
             self._ending = Ending("rolled_back", summary)
-            return {**result, "summary": summary}
+            return {**result, "summary": [summary]}
         code = failure.reason if failure else record.failure or "upgrade_unfinished"
         cause = (
             end_sentence(str(failure)) if failure else "The run that began to undo it has reported the cause."
