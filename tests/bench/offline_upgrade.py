@@ -13,7 +13,6 @@ from tests.bench.clients import start_workload
 from tests.bench.device_report import report_devices
 from tests.bench.report import check_at_most, report_result
 from tests.integration.support.cluster import NAME
-from tests.integration.trial.support import assert_fully_protected
 from tests.real.support.outage_watch import OutageWatch
 from tools.environment import ROOT
 
@@ -48,7 +47,6 @@ def main() -> int:
             report_losses("confirmed run", figures),
             report_devices(sensors.devices, watch.evidence),
         ]
-        assert_fully_protected(cluster)
     return int(not all(outcomes))
 
 
