@@ -50,6 +50,7 @@ TESTS_BY_PACKAGE = {
     "operations/hibernate": ("membership",),
     "operations/monitoring": ("monitoring",),
     "operations/mqtt_users": ("broker",),
+    "operations/offline": ("trial",),
     "operations/pause": ("upgrade",),
     "operations/protect": ("deploy",),
     "operations/pvc_check": ("health",),

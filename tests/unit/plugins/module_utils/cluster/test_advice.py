@@ -69,11 +69,12 @@ def order_findings(*reasons: Reason, has_quorum: bool = True) -> Health:
     )
 
 
-def test_unfinished_restore_comes_first_and_no_other_hint_advises_a_playbook() -> None:
-    restore = Reason("restore_unfinished", "Not finished.")
-    others = [Reason(code, "A finding.") for code in RULES if code != restore.code]
-    health = order_findings(OUTAGE, *others, restore, has_quorum=False)
-    assert health.reasons[0] is restore and len(health.reasons) == len(others) + 2
+@pytest.mark.parametrize("blocking", advice.BLOCKING_OPERATION_CODES)
+def test_blocking_operation_comes_first_and_no_other_hint_advises_a_playbook(blocking: str) -> None:
+    operation = Reason(blocking, "Not finished.")  # status reports at most one such operation
+    others = [Reason(code, "A finding.") for code in RULES if code not in advice.BLOCKING_OPERATION_CODES]
+    health = order_findings(OUTAGE, *others, operation, has_quorum=False)
+    assert health.reasons[0] is operation and len(health.reasons) == len(others) + 2
     hints = {each.format_hint() for each in (*health.reasons[1:], *health.concerns)}
     assert len(hints) > 1, "advice that needs no playbook stays"
     for hint in hints:

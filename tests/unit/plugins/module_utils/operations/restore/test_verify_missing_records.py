@@ -17,6 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     objects,
     observe,
     plan,
+    record_check,
     verify,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.restore.journal import (
@@ -132,7 +133,7 @@ def verify_restored_members(
     monkeypatch: pytest.MonkeyPatch, records: RecordLists, manifest: Manifest
 ) -> tuple[list[str], FakeKvClient]:
     """Verify restored members that all have these records. Return the failure codes and the client."""
-    monkeypatch.setattr(observe, "read_member_records", lambda *_args: records)
+    monkeypatch.setattr(record_check, "read_member_records", lambda *_args: records)
     full_manifest = replace(manifest, fence={"g": 100}, canary=Marker("canary", "b"))
     kv_client = FakeKvClient()
     parts: dict[str, t.Any] = {
@@ -161,7 +162,7 @@ def test_drill_repeats_the_record_check_until_members_have_exactly_the_backups_r
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     readings = [{**BACKUP_RECORDS, **build_record_lists(w="abcf")}] * 3 + [BACKUP_RECORDS] * 3
-    monkeypatch.setattr(drill_members, "read_member_records", lambda *_args: readings.pop(0))
+    monkeypatch.setattr(record_check, "read_member_records", lambda *_args: readings.pop(0))
     journal = objects.DrillJournal(**{f.name: getattr(NEW_JOURNAL, f.name) for f in fields(NEW_JOURNAL)})
     parts: dict[str, t.Any] = dict.fromkeys(("kube", "profile", "volume_restorer", "log", "waiter"))
     tester = drill_members.RestoreTester(
