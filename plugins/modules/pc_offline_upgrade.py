@@ -92,13 +92,13 @@ EXAMPLES = r"""
 - name: Show the plan and the expected outage
   robustmq.placement_center.pc_offline_upgrade:
     namespace: robustmq
-    image: ghcr.io/robustmq/robustmq:v0.5.0
+    image: "{{ next_image }}"
   check_mode: true
 
 - name: Upgrade, and accept the outage
   robustmq.placement_center.pc_offline_upgrade:
     namespace: robustmq
-    image: ghcr.io/robustmq/robustmq:v0.5.0
+    image: "{{ next_image }}"
     confirm: placement-center
 """
 
