@@ -21,6 +21,6 @@ options:
         the result or in the returned receipt.
     type: path
 notes:
-  - A run that fails after its first write also leaves a receipt (operation record). RV(receipt_path) gives
+  - A run that fails after its first write also leaves a receipt (operation record). C(receipt_path) gives
     the path of the file.
 """
