@@ -61,7 +61,8 @@ def create_key_file(folder):
 
 
 def delete_namespace_and_volumes(members):
-    volumes = [pvc["spec"]["volumeName"] for pvc in members.get("pvc")["items"]]
+    pvcs = members.get("pvc")["items"]  # a backup's temporary PVC and its volume may just be disappearing
+    volumes = [pvc["spec"]["volumeName"] for pvc in pvcs if "deletionTimestamp" not in pvc["metadata"]]
     kubectl("patch", "pv", *volumes, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}')
     kubectl("delete", "namespace", members.namespace)
     wait_until(lambda: not kubectl("get", "pv", *volumes, "--ignore-not-found"), seconds=90)
