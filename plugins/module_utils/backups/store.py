@@ -206,6 +206,10 @@ class BackupStore:
         )
         return sorted(usable, key=lambda manifest: manifest.created, reverse=True)
 
+    def find_usable_manifest(self, backup_id: str) -> Manifest | None:
+        """Return the manifest of this backup; None if the backup is missing or unusable."""
+        return next((each for each in self.list_usable_manifests() if each.id == backup_id), None)
+
     def list_backups_from_configmaps(self) -> list[StoredBackup]:
         """Return the backups whose manifests are stored in ConfigMaps, with unfinished backups first.
 

@@ -33,7 +33,7 @@
         receipt_dest: "{{ rollback_receipt_dest | default(omit) }}"
       register: rollback_steps
 
-    - name: Select the way back
+    - name: Continue with an offline rollback if one is needed
       ansible.builtin.include_tasks: "{{ 'offline' if rollback_steps.offline else 'nothing' }}.yml"
   rescue:
     - name: Collect a support bundle

@@ -44,8 +44,8 @@ def assert_status_names_the_upgrade(members):
     assert health["reasons"][0]["code"] == "upgrade_unfinished" and "budget_exhausted" not in health["codes"]
 
 
-def kill_at(members, text, playbook="upgrade", **variables):
-    run = members.start_playbook(playbook, **variables)
+def kill_at(members, text, **variables):
+    run = members.start_playbook("upgrade", **variables)
     run.wait_until(lambda: text in run.output, text, seconds=600)
     run.kill()
 

@@ -91,8 +91,7 @@ class LastBackupRecord(Operation):
         """Read the backup's manifest."""
         ctx, backup_id = self.ctx, self.ctx.params["last_backup"]
         pvc = find_marked_pvc(ctx.kube, ctx.namespace, ctx.name)
-        usable = BackupStore(ctx.kube, ctx.namespace, ctx.name).list_usable_manifests()
-        manifest = next((each for each in usable if each.id == backup_id), None)
+        manifest = BackupStore(ctx.kube, ctx.namespace, ctx.name).find_usable_manifest(backup_id)
         if not (pvc and manifest and manifest.moved and manifest.restores_every_member):
             cause = sanitize_line((manifest.broker_omitted if manifest else "") or "")
             text = f"Cannot finish the move: backup {backup_id} may lack stored messages. {cause}"

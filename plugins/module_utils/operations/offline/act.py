@@ -79,12 +79,11 @@ class Executor:
         ctx, image = self._ctx, self.record.image
         if (broker := self._find_broker()) and outages.is_stopped_for_offline_upgrade(broker):
             self._open()  # an earlier run was killed at the end of its undoing
-        statefulset = self._read_statefulset()
-        pods = views.find_owned_pods(ctx.kube.list_objects("Pod", ctx.namespace).items, statefulset).values()
-        nodes = {*(pod["spec"].get("nodeName", "") for pod in pods), broker.node_name if broker else ""} - {
-            ""
-        }
         if ctx.params["bring_image"]:
+            statefulset = self._read_statefulset()
+            pods = views.find_owned_pods(ctx.kube.list_objects("Pod", ctx.namespace).items, statefulset)
+            member_nodes = {pod["spec"].get("nodeName", "") for pod in pods.values()}
+            nodes = {*member_nodes, broker.node_name if broker else ""} - {""}
             pre_pull_image(
                 ctx.kube, ctx.profile, statefulset, image, nodes, ctx.params["image_timeout"], ctx.log
             )
@@ -188,11 +187,9 @@ class Executor:
         patch_without_restart(self._ctx.kube, statefulset, {"metadata": metadata})
 
     def _read_manifest(self, backup_id: str) -> Manifest:
-        for manifest in BackupStore(
-            self._ctx.kube, self._ctx.namespace, self._ctx.name
-        ).list_usable_manifests():
-            if manifest.id == backup_id:
-                return manifest
+        ctx = self._ctx
+        if manifest := BackupStore(ctx.kube, ctx.namespace, ctx.name).find_usable_manifest(backup_id):
+            return manifest
         raise Refused("backup_missing", f"Backup {backup_id} of this upgrade no longer exists.")
 
     def _read_statefulset(self) -> Object:

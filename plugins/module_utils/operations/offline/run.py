@@ -121,15 +121,14 @@ class OfflineUpgrade(Operation):
     def check(self) -> None:
         """Show the plan, and require the confirmation."""
         ctx, lines = self.ctx, self.result["plan"]
+        ctx.progress.log_changes([f"plan: {line}" for line in lines])
         if self._is_new and not is_operation_confirmed(ctx) and not ctx.check_mode:
             hint = f"To accept that, run the ``{self._playbook}`` playbook with ``pc_confirm={ctx.name}``."
-            ctx.progress.log_changes([f"plan: {line}" for line in lines])
             outage = next(line for line in lines if line.startswith("All MQTT"))
             text = (
                 f"Image {self._record.image} needs an offline {self._playbook}. {outage} Nothing was changed."
             )
             raise Refused("not_confirmed", text, hint, {**self.result, "state": "planned"})
-        ctx.progress.log_changes([f"plan: {line}" for line in lines])
 
     def act(self) -> Object:
         """Run the steps, and undo them after a failure."""
