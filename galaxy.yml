@@ -17,7 +17,7 @@ tags:
   - statefulset
   - robustmq
 dependencies:
-  kubernetes.core: ">=5.0.0,<7.0.0"
+  kubernetes.core: ">=5.0.0,<8.0.0"
 # A placeholder: the project has no public repository, but Galaxy and Automation Hub require this key. Set it before you publish.
 repository: https://git.example.com/placement_center.git
 build_ignore:

@@ -19,6 +19,7 @@ def _build_parser() -> argparse.ArgumentParser:
     cluster_type = up.add_mutually_exclusive_group()
     cluster_type.add_argument("--nodes", type=int, choices=range(1, len(ZONES) + 1))
     cluster_type.add_argument("--kubernetes", choices=versions, help="run this version")
+    up.add_argument("--demo", action="store_true", help="build only what `make demo` needs")
     upgrade = commands.add_parser("upgrade", help="upgrade the control plane in place; the pods keep running")
     upgrade.add_argument("version", choices=versions, help="the next minor version")
     stop = commands.add_parser(
@@ -43,7 +44,7 @@ def _run_command(options: argparse.Namespace) -> None:
     match options.command:
         case "up":
             machine.check_requirements()
-            cluster.ensure_running(options.nodes or 1, options.kubernetes)
+            cluster.ensure_running(options.nodes or 1, options.kubernetes, options.demo)
         case "check":
             machine.check_requirements()
         case "upgrade":

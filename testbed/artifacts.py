@@ -114,13 +114,12 @@ DOWNLOADABLE_ARTIFACTS = (
     # kube also contains kubectl, but starts slowly because it initializes every Kubernetes component.
     Artifact("kubectl", "builds/kube", "k8s.io/kubernetes/cmd/kubectl", _KUBE_COMMAND),
     Artifact("coredns", "builds/coredns", ".", _go_build_command(_OPTIMIZED_GO_FLAGS)),
-    RESTIC,
 )
 RCLONE = Artifact("rclone", "builds/rclone", ".", _go_build_command(linker_flags=_RCLONE_LINKER_FLAGS))
 REFERENCE_MEMBER = Artifact(
     "reference-member",
     "member",
-    command=("cargo", "build", "--release", "--locked"),
+    command=("cargo", "build", "--release", "--locked", "--ignore-rust-version"),  # see compilers.py
     output_path=str(_CARGO_TARGET / "x86_64-unknown-linux-gnu" / "release" / "reference-member"),
 )
 # Every cluster needs these.
@@ -132,10 +131,11 @@ DEFAULT_ARTIFACTS = (
     _define_csi_sidecar("csi-snapshotter", "external-snapshotter/v8"),
     _define_csi_sidecar("snapshot-controller", "external-snapshotter/v8"),
     _define_crds("snapshot-crds", "csi", _CRDS_SCRIPT),
-    RCLONE,
     Artifact("pause", "builds/pause", "."),
     Artifact("policies", "builds/nodes", "./policies"),
 )
+# The demo needs neither, and conda-forge has only older versions than the collection's defaults.
+BACKUP_TOOL_ARTIFACTS = (RESTIC, RCLONE)
 # Only a multi-node cluster needs these binaries.
 MULTI_NODE_ARTIFACTS = (
     Artifact("registry", "builds/nodes", "./registry"),
@@ -154,7 +154,8 @@ PROMETHEUS_OPERATOR = Artifact(
 )
 OPERATOR_CRDS = _define_crds("operator-crds", "builds/prometheus-operator", _OPERATOR_CRDS_SCRIPT)
 # These binaries are packed into images and run in pods.
-IMAGE_ARTIFACTS = (REFERENCE_MEMBER, RESTIC, RCLONE)
+DEMO_RCLONE_NAME = "demo-rclone"
+IMAGE_BINARY_NAMES = (REFERENCE_MEMBER.name, RESTIC.name, RCLONE.name, DEMO_RCLONE_NAME)
 
 
 def list_source_files(folder: Path, only: Iterable[str] = ()) -> list[Path]:

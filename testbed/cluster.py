@@ -97,8 +97,9 @@ def compute_fingerprint(binaries: Binaries, node_count: int) -> str:
 
     Binaries that run in pods are excluded, because their images can be updated in a running cluster.
     """
-    image_binary_names = {artifact.name for artifact in artifacts.IMAGE_ARTIFACTS}
-    daemon_binaries = {name: path for name, path in binaries.items() if name not in image_binary_names}
+    daemon_binaries = {
+        name: path for name, path in binaries.items() if name not in artifacts.IMAGE_BINARY_NAMES
+    }
     source_files = [*sorted(paths.TESTBED_DIR.glob("*.py")), paths.TESTBED_DIR / "csi" / "objects.yaml"]
     hash_inputs = sorted(path.parent.name for path in daemon_binaries.values())
     hash_inputs += [hashlib.sha256(path.read_bytes()).hexdigest() for path in source_files]
@@ -113,13 +114,13 @@ def _read_stored_fingerprint() -> str | None:
         return None
 
 
-def ensure_running(node_count: int = 1, version: str | None = None) -> None:
+def ensure_running(node_count: int = 1, version: str | None = None, is_demo: bool = False) -> None:
     """Ensure that a healthy cluster with ``node_count`` nodes is running and matches this checkout.
 
     :param version: a minor version of Kubernetes; None selects the default.
     """
     packages.install_missing()
-    binaries = programs.ensure_all_binaries(node_count, version)
+    binaries = programs.ensure_all_binaries(node_count, version, is_demo)
     nodes = topology.build_nodes(node_count)
     desired_fingerprint = compute_fingerprint(binaries, node_count)
     with lock_testbed():

@@ -31,7 +31,7 @@ _REQUIREMENTS = {
     ),
     "cargo": _Requirement(
         "rust",
-        (1, 96),  # rust-version in member/Cargo.toml
+        (1, 96),  # the pinned one, which is older than the rust-version in member/Cargo.toml
         "curl -fL https://sh.rustup.rs | sh -s -- -y && export PATH=~/.cargo/bin:$PATH",
     ),
 }

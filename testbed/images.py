@@ -15,9 +15,10 @@ from functools import cache
 from pathlib import Path
 
 from testbed import oci, topology
+from testbed.artifacts import DEMO_RCLONE_NAME
 from testbed.processes import run_command
 from testbed.progress import CommandError, log_progress
-from testbed.settings import PAUSE_IMAGE, RCLONE_VERSION, RESTIC_VERSION
+from testbed.settings import DEMO_RCLONE_IMAGE, PAUSE_IMAGE, RCLONE_VERSION, RESTIC_VERSION
 
 _MEMBER_BINARY_PATH = "robustmq/libs/placement-center"
 _BROKER_BINARY_PATH = "robustmq/libs/broker-server"
@@ -45,7 +46,7 @@ class Release:
     has_shell: bool = True
 
 
-PUSHGATEWAY_IMAGE = "docker.io/prom/pushgateway:v1.11.3"
+PUSHGATEWAY_IMAGE = "docker.io/prom/pushgateway:v1.11.5"
 
 _REPOSITORY = "docker.io/robustmq/placement-center"
 _FAULT_BY_V0_4_TAG = {
@@ -137,15 +138,20 @@ def read_shell_files() -> dict[str, bytes]:
 
 
 def build_backup_tool_specs(binaries: Mapping[str, Path]) -> list[oci.ImageSpec]:
-    """Return the specs of the restic and rclone images. Like the published images, they include a shell."""
+    """Return the specs of the restic and rclone images whose binaries exist.
+
+    Like the published images, they include a shell.
+    """
     shell = read_host_binaries("/bin/sh", "/bin/sync", "/bin/sleep")
     programs = {
-        f"docker.io/restic/restic:{RESTIC_VERSION}": ("usr/bin/restic", binaries["restic"]),
-        f"docker.io/rclone/rclone:{RCLONE_VERSION}": ("usr/local/bin/rclone", binaries["rclone"]),
+        "restic": (f"docker.io/restic/restic:{RESTIC_VERSION}", "usr/bin/restic"),
+        "rclone": (f"docker.io/rclone/rclone:{RCLONE_VERSION}", "usr/local/bin/rclone"),
+        DEMO_RCLONE_NAME: (DEMO_RCLONE_IMAGE, "usr/local/bin/rclone"),
     }
     return [
-        oci.ImageSpec(name, oci.pack_layer({path: binary.read_bytes(), **shell}, {}), (f"/{path}",))
-        for name, (path, binary) in programs.items()
+        oci.ImageSpec(image, oci.pack_layer({path: binaries[name].read_bytes(), **shell}, {}), (f"/{path}",))
+        for name, (image, path) in programs.items()
+        if name in binaries
     ]
 
 

@@ -15,13 +15,17 @@ from testbed.settings import AGENT_PYTHON, COMPILES_EVERYTHING, KUBERNETES_VERSI
 _KUBE_PROXY_VERSION_OVERRIDES = {"1.29": "1.31"}
 
 
-def ensure_all_binaries(node_count: int = 1, version: str | None = None) -> dict[str, Path]:
+def ensure_all_binaries(
+    node_count: int = 1, version: str | None = None, is_demo: bool = False
+) -> dict[str, Path]:
     """Return the paths of a cluster's binaries by name.
 
     :param version: a minor version of Kubernetes from conda-forge. None selects the newest one there, or the
         compiled version if that is requested or the download fails.
+    :param is_demo: omit restic, and take rclone from conda-forge if Kubernetes comes from there.
     """
     needed = artifacts.DEFAULT_ARTIFACTS + (artifacts.MULTI_NODE_ARTIFACTS if node_count > 1 else ())
+    needed += () if is_demo else artifacts.BACKUP_TOOL_ARTIFACTS
     with ThreadPoolExecutor() as pool:
         build = pool.submit(artifacts.ensure_built, needed)
         try:
@@ -30,7 +34,12 @@ def ensure_all_binaries(node_count: int = 1, version: str | None = None) -> dict
             if not build.done():
                 log_progress(f"{error} The builds continue, so that the next run can use them.")
             raise
-    return build.result() | (downloaded or artifacts.ensure_built(artifacts.DOWNLOADABLE_ARTIFACTS))
+    if not downloaded:
+        compiled = artifacts.DOWNLOADABLE_ARTIFACTS + artifacts.BACKUP_TOOL_ARTIFACTS
+        return build.result() | artifacts.ensure_built(compiled)
+    if is_demo:
+        downloaded[artifacts.DEMO_RCLONE_NAME] = conda.install_program("rclone")
+    return build.result() | downloaded
 
 
 def _download(version: str) -> dict[str, Path]:
@@ -38,7 +47,7 @@ def _download(version: str) -> dict[str, Path]:
     binaries = {"kube": kube, "kubectl": kube, "python": conda.install_python(AGENT_PYTHON) / "bin"}
     if version in _KUBE_PROXY_VERSION_OVERRIDES:
         binaries["kube-proxy"] = conda.install_kube_proxy(_KUBE_PROXY_VERSION_OVERRIDES[version])
-    return binaries | {name: conda.install_program(name) for name in ("coredns", "restic")}
+    return binaries | {"coredns": conda.install_program("coredns")}
 
 
 def _try_download() -> dict[str, Path]:

@@ -10,10 +10,11 @@ IS_STRICT = os.environ.get("PC_TESTBED_STRICT") == "1"
 
 KUBERNETES_VERSION = "1.37.2"  # of the compiled Kubernetes; conda-packages.txt has the downloaded versions
 COMPILES_EVERYTHING = os.environ.get("PC_TESTBED_COMPILE") == "1"
-RESTIC_VERSION = "0.18.1"
-RCLONE_VERSION = "1.76.0"
+RESTIC_VERSION = "0.20.0"
+RCLONE_VERSION = "1.76.1"
+DEMO_RCLONE_IMAGE = "docker.io/rclone/rclone:1.73.3"  # conda-packages.txt pins the same version
 AGENT_PYTHON = "3.15"
-PYTHON_IMAGE = "docker.io/library/python:3.15.1-slim-trixie"  # conda-packages.txt pins the same version
+PYTHON_IMAGE = "docker.io/library/python:3.15.3-slim-trixie"  # conda-packages.txt pins the same minor version
 
 HOST_NODE_NAME = "testbed"  # the host's node name in a single-node cluster
 ZONES = ("zone-a", "zone-b", "zone-c", "zone-a")  # the zones of node-1 to node-4

@@ -17,7 +17,7 @@ def main() -> int:
     machine.check_requirements()
     exclusive.reserve_machine("make demo")
     packages.install_missing()
-    programs.ensure_all_binaries()
+    programs.ensure_all_binaries(is_demo=True)
     return environment.exec_in_environment(
         ["python", "-m", "tests.scripts.demo"], environment.ensure_environment()
     )

@@ -15,7 +15,7 @@ dependencies:
   ansible_runner: {package_pip: "ansible-runner>=2.4"}
   galaxy:
     collections:
-      - {name: kubernetes.core, version: ">=5.0.0,<7.0.0"}
+      - {name: kubernetes.core, version: ">=5.0.0,<8.0.0"}
       - {name: configs/robustmq-placement_center.tar.gz, type: file}
 additional_build_files:
   - {src: robustmq-placement_center.tar.gz, dest: configs}

@@ -50,7 +50,7 @@ options:
     description: Container image whose entry point is restic 0.17 or later. It must have a fixed tag or a
       digest.
     type: str
-    default: docker.io/restic/restic:0.18.1
+    default: docker.io/restic/restic:0.20.0
   signing_key_file:
     description:
       - Path of a file with the key that signs and verifies backup manifests, on the host where the task runs.

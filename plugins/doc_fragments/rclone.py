@@ -15,7 +15,7 @@ options:
     description: Container image whose entry point is rclone. It must have a fixed tag or a digest. The module
       uses rclone to list, hash and copy the files on a volume.
     type: str
-    default: docker.io/rclone/rclone:1.76.0
+    default: docker.io/rclone/rclone:1.76.1
   mover_resources:
     description: Resource requests and limits of the data mover pods, which run restic and rclone, in the same
       format as in a container spec. If empty, these pods get the members' limits, with a memory limit of at

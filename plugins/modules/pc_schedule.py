@@ -51,7 +51,7 @@ options:
   pushgateway_image:
     description: Image of the Pushgateway that keeps the metrics of the status Job.
     type: str
-    default: docker.io/prom/pushgateway:v1.11.3
+    default: docker.io/prom/pushgateway:v1.11.5
   network_policy:
     description: Whether a NetworkPolicy limits access to the Pushgateway to the status Job and
       O(http_clients).

@@ -16,6 +16,8 @@ import tempfile
 import time
 from pathlib import Path
 
+from testbed import images
+from testbed.settings import DEMO_RCLONE_IMAGE
 from tests.integration.support.cluster import COLLECTION, NAME, Cluster, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
@@ -164,6 +166,8 @@ def run_demo(cluster: Cluster, folder: Path) -> None:
         "pc_backup_signing_key_file": str(key_file),
         "pc_receipt_dest": str(folder),
     }
+    if DEMO_RCLONE_IMAGE in images.parse_image_digests(images.run_ctr("images", "ls")):
+        variables["pc_rclone_image"] = DEMO_RCLONE_IMAGE  # `up --demo` has not compiled the default
     (folder / VARIABLES_FILE).write_text(json.dumps(variables))
 
     start_step("Deploy three members")
@@ -205,7 +209,7 @@ def main() -> None:
         start_step("Use the Kubernetes cluster that is already running")
     else:
         start_step("Start a Kubernetes cluster on this machine")
-        if subprocess.run([sys.executable, "-m", "testbed", "up"], check=False).returncode:
+        if subprocess.run([sys.executable, "-m", "testbed", "up", "--demo"], check=False).returncode:
             raise ToolError("Cannot start the Kubernetes cluster.")
 
     cluster = Cluster(f"demo-{secrets.token_hex(3)}")

@@ -21,8 +21,8 @@ from ..k8s.security import DEFAULT_RUN_AS_USER, build_helper_pod_security_contex
 from .jobs import DataMoverConfig, extract_ca_certificates, validate_repository
 
 # CRI-O rejects an image name without a registry if the node has several search registries.
-DEFAULT_RESTIC_IMAGE = "docker.io/restic/restic:0.18.1"
-DEFAULT_RCLONE_IMAGE = "docker.io/rclone/rclone:1.76.0"
+DEFAULT_RESTIC_IMAGE = "docker.io/restic/restic:0.20.0"
+DEFAULT_RCLONE_IMAGE = "docker.io/rclone/rclone:1.76.1"
 MAX_CA_FILE_LENGTH = 16 << 20
 _SERVICE_ACCOUNT_PATTERN = re.compile(
     r"(?=.{1,253}$)[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*"

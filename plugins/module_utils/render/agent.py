@@ -20,7 +20,7 @@ from ..server.duties import BROKER_DUTIES, MEMBER_DUTIES
 from ..server.versions import parse_image_version
 from . import agent_code
 
-DEFAULT_PYTHON_IMAGE = "docker.io/library/python:3.15.1-slim-trixie"
+DEFAULT_PYTHON_IMAGE = "docker.io/library/python:3.15.3-slim-trixie"
 NAME = "agent"  # of the init container, the volume and the port
 FOLDER = "/placement-center-agent"
 # Only arguments configure the loader and Python, because the server would inherit environment variables.

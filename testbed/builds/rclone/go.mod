@@ -5,7 +5,7 @@ module robustmq.placement_center/testbed/rclone
 
 go 1.27.0
 
-require github.com/rclone/rclone v1.76.0
+require github.com/rclone/rclone v1.76.1
 
 require (
 	github.com/Max-Sum/base32768 v0.0.0-20230304063302-18e6ce5945fd // indirect

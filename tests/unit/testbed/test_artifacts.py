@@ -78,5 +78,6 @@ def test_compiled_packages_are_recognized_in_build_output(line: str, expected: b
 
 def test_each_go_module_is_built_by_one_command():
     needed = artifacts.DEFAULT_ARTIFACTS + artifacts.DOWNLOADABLE_ARTIFACTS + artifacts.MULTI_NODE_ARTIFACTS
+    needed += artifacts.BACKUP_TOOL_ARTIFACTS
     folders = [batch[0].folder for batch in artifacts.group_by_build(needed) if batch[0].package]
     assert sorted(folders) == sorted({artifact.folder for artifact in needed if artifact.package})

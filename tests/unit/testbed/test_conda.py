@@ -27,13 +27,14 @@ def test_unpinned_version_error_lists_the_available_versions():
         conda.install_kubernetes("1.28")
 
 
-def test_the_downloaded_restic_has_the_version_of_its_image():
-    assert [pin.version for pin in conda._read_pins() if pin.name == "restic"] == [settings.RESTIC_VERSION]
+def test_the_downloaded_rclone_has_the_version_of_its_image():
+    (version,) = (pin.version for pin in conda._read_pins() if pin.name == "rclone")
+    assert settings.DEMO_RCLONE_IMAGE.endswith(f":{version}")
 
 
-def test_the_downloaded_python_has_the_version_of_its_image():
-    versions = {pin.minor_version: pin.version for pin in conda._read_pins() if pin.name == "python"}
-    assert f":{versions[settings.AGENT_PYTHON]}-" in settings.PYTHON_IMAGE
+def test_the_downloaded_python_has_the_minor_version_of_its_image():
+    assert settings.AGENT_PYTHON in {pin.minor_version for pin in conda._read_pins() if pin.name == "python"}
+    assert f":{settings.AGENT_PYTHON}." in settings.PYTHON_IMAGE
 
 
 class Mirror(http.server.BaseHTTPRequestHandler):
@@ -134,3 +135,12 @@ def test_testbed_compiles_the_default_kubernetes_version_if_its_download_fails_b
     assert set(artifacts.DOWNLOADABLE_ARTIFACTS) <= set(programs.ensure_all_binaries().values())
     with pytest.raises(conda.DownloadFailed):  # only one version can be compiled
         programs.ensure_all_binaries(version="1.1")
+
+
+def test_the_demo_compiles_neither_restic_nor_rclone(monkeypatch):
+    monkeypatch.setattr(programs, "_try_download", lambda: {"kube": Path("kubectl")})
+    monkeypatch.setattr(conda, "install_program", Path)
+    monkeypatch.setattr(artifacts, "ensure_built", lambda needed: {each.name: each for each in needed})
+    for_tests, for_demo = programs.ensure_all_binaries(), programs.ensure_all_binaries(is_demo=True)
+    assert for_tests.keys() - for_demo.keys() == {"restic", "rclone"}
+    assert for_demo[artifacts.DEMO_RCLONE_NAME] == Path("rclone")

@@ -31,7 +31,7 @@ RBAC_GROUP = "rbac.authorization.k8s.io"
 PUSHGATEWAY_PORT = 9091
 # This image has ansible-core and the Kubernetes client, but no collection, no paho-mqtt and no jmespath.
 DEFAULT_IMAGE = "quay.io/operator-framework/ansible-operator:v1.42.3"
-DEFAULT_PUSHGATEWAY_IMAGE = "docker.io/prom/pushgateway:v1.11.3"
+DEFAULT_PUSHGATEWAY_IMAGE = "docker.io/prom/pushgateway:v1.11.5"
 STATUS_DEADLINE_SECONDS, MIN_DEADLINE_SECONDS, STEPS_PER_DEADLINE = 600, 7200, 8
 # The root file system is read-only, and the user may have no entry in /etc/passwd.
 ENVIRONMENT = {

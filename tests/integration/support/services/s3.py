@@ -157,7 +157,7 @@ class S3:
         """Run restic on the repository in a pod, as an administrator would, and return its exit code."""
         container = {
             "name": "restic",
-            "image": "docker.io/restic/restic:0.18.1",
+            "image": "docker.io/restic/restic:0.20.0",
             "args": ["--no-cache", "--repo", self.backup_variables["pc_backup_repository"], *args],
             "envFrom": [{"secretRef": {"name": f"{CLUSTER_NAME}-backup"}}],
         }
@@ -234,7 +234,7 @@ def _build_objects(size: str, storage_class: str) -> list[Object]:
     serve_args = ["serve", "s3", "--addr", f":{PORT}", "--auth-key", f"{ACCESS_KEY},{SECRET_KEY}", "/buckets"]
     container = {
         "name": "rclone",
-        "image": "rclone/rclone:1.76.0",
+        "image": "rclone/rclone:1.76.1",
         "args": serve_args,
         "volumeMounts": [{"name": "buckets", "mountPath": "/buckets"}],
         "readinessProbe": {"tcpSocket": {"port": PORT}, "periodSeconds": 1},
@@ -275,7 +275,7 @@ def deploy_self_signed_s3(cluster: Cluster, folder: pathlib.Path) -> Object:
     serve_args = ["serve", "s3", "--addr", f":{PORT}", "--auth-key", f"{ACCESS_KEY},{SECRET_KEY}", "/buckets"]
     container = {
         "name": "rclone",
-        "image": "rclone/rclone:1.76.0",
+        "image": "rclone/rclone:1.76.1",
         "args": [*serve_args, "--cert", "/tls/tls.crt", "--key", "/tls/tls.key"],
         "volumeMounts": [{"name": "tls", "mountPath": "/tls"}, {"name": "buckets", "mountPath": "/buckets"}],
         "readinessProbe": {"tcpSocket": {"port": PORT}, "periodSeconds": 1},

@@ -46,7 +46,7 @@ def test_published_restic_image_is_refused_for_an_unsupported_repository_type(
 
 @pytest.mark.parametrize("repository", NEED_OWN_IMAGE)
 def test_custom_restic_image_may_use_any_repository_type(repository: str) -> None:
-    assert check_repository_type(repository, "registry.example.com/restic/restic:0.18.1") is None
+    assert check_repository_type(repository, "registry.example.com/restic/restic:0.20.0") is None
 
 
 @pytest.mark.parametrize("kind", ["s3", "rest", "azure", "gs", "b2", "swift", "pvc"])
