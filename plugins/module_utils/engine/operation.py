@@ -41,7 +41,7 @@ class Operation(abc.ABC):
     stops_members = False  # take terminating pods out of their Services; ``blocks_evictions`` implies this
     lease_scope = ""  # lock this name instead of the cluster's, for work that may overlap other operations
     uses_lease = True  # False where no Lease can exist. ``plan`` may still turn this off.
-    ends_offline_upgrade = False  # an unfinished offline upgrade blocks every other operation
+    may_run_during_offline_upgrade = False
     inherited_lease = ""  # the holder under whose name an earlier task has kept the Lease for this operation
 
     def __init__(self, ctx: ModuleContext) -> None:
@@ -152,7 +152,7 @@ def _plan(operation: Operation) -> Plan:
     """Return the operation's plan. An offline upgrade blocks other operations, but not its own steps."""
     ctx = operation.ctx
     changes_cluster = operation.uses_lease and not operation.lease_scope
-    if changes_cluster and len(ctx.locks) == 1 and not operation.ends_offline_upgrade:
+    if changes_cluster and len(ctx.locks) == 1 and not operation.may_run_during_offline_upgrade:
         statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
         if reason := find_unfinished_offline_upgrade(statefulset):
             raise reason.to_error()

@@ -53,7 +53,7 @@ class WritePauseEnd(Operation):
     """Deletes the helper pods of a pause, and starts the members that they kept stopped."""
 
     name = "migrate"
-    ends_offline_upgrade = True  # this precedes the tasks that do, and never has work during such an upgrade
+    may_run_during_offline_upgrade = True  # this precedes the tasks that end it, and has no work then
 
     def plan(self) -> Plan:
         """Return whether there is a pause, which only a cluster without a layout number can have."""

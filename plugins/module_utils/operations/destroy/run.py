@@ -44,7 +44,7 @@ class Destroy(Operation):
     """Deletes the members and the managed broker, and suspends the schedules."""
 
     name = "destroy"
-    ends_offline_upgrade = True
+    may_run_during_offline_upgrade = True
 
     def plan(self) -> Plan:
         """Find the cluster's objects. Without any, there is nothing to lock, but PVCs may be left."""

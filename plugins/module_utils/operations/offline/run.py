@@ -37,7 +37,7 @@ def upgrade_offline(ctx: ModuleContext) -> Object:
 class OfflineUpgrade(Operation):
     """An offline upgrade or rollback. It continues an unfinished one without another confirmation."""
 
-    ends_offline_upgrade = True
+    may_run_during_offline_upgrade = True
 
     def __init__(self, ctx: ModuleContext) -> None:
         super().__init__(ctx)

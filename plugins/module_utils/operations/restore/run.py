@@ -138,7 +138,8 @@ class Restore(LoopOperation[RestoreState]):
 
     name = "restore"
     title = "the restore"
-    ends_offline_upgrade = True
+    may_run_during_offline_upgrade = True
+    ends_offline_upgrade = True  # the restore removes the record of an unfinished one
     options: RestoreRunOptions
     final_action_types = (RestoreEnded,)
     poll_interval_seconds = 0.5
