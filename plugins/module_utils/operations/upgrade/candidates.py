@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import math
 import typing as t
 from dataclasses import replace
 
@@ -21,6 +22,7 @@ from ...cluster.members import (
 from ...cluster.model import Health, Member, Observation, StatefulSetView
 from ...cluster.pvc_findings import needs_remount_to_resize
 from ...cluster.raft import get_leader_status_by_group, is_following_leader
+from ...cluster.views import parse_timestamp
 from ...engine.model import Stability
 from ...server.metrics import has_quorum
 
@@ -89,17 +91,20 @@ def find_partition_after_switch(observation: Observation, sts: StatefulSetView) 
     return None if can_update_in_any_order(sts) else min(switched, default=None)
 
 
-def count_ready_time_as_stable(stability: Stability, observation: Observation, health: Health) -> Stability:
-    """Return the Stability of a first observation, with each member healthy for as long as its pod is Ready.
+def count_ready_time_as_stable(
+    stability: Stability, observation: Observation, health: Health, max_seconds: float = math.inf
+) -> Stability:
+    """Return the Stability of a first observation, with each member healthy for as long as it is Ready.
 
-    A drain then need not watch a cluster that has been running for days. Any later election, restart or
+    An update then need not watch a cluster that has been running for days. Any later election, restart or
     health problem resets the count as usual. An unhealthy cluster gets no such credit.
     """
-    ready_seconds = {
-        member.ordinal: max(0.0, observation.timestamp - member.pod.ready_since)
-        for member in observation.members
-        if member.pod and member.pod.ready_since is not None
-    }
+    ready_seconds = {}
+    for member in observation.members:
+        if (pod := member.pod) and pod.ready_since is not None:
+            # A pod can stay Ready while its server restarts.
+            since = max(pod.ready_since, parse_timestamp(pod.started_at) or 0)
+            ready_seconds[member.ordinal] = min(max(0.0, observation.timestamp - since), max_seconds)
     return replace(stability, healthy_seconds_by_ordinal=ready_seconds) if health.healthy else stability
 
 

@@ -12,7 +12,7 @@ from dataclasses import replace
 
 from ...base.aliases import Object
 from ...base.errors import BadInput
-from ...base.timing import read_timing_options
+from ...base.timing import STABLE_SECONDS, read_timing_options
 from ...cluster import evaluation, report
 from ...cluster.content import has_incomplete_snapshots
 from ...cluster.members import find_member
@@ -29,6 +29,7 @@ from ...engine.receipt import Receipt
 from ...engine.restart_costs import read_max_downtime_seconds
 from ...render.active_config import close_unused_engine_ports
 from .act import UpdateExecutor, get_final_state_and_reason, is_final_state_recorded
+from .candidates import count_ready_time_as_stable
 from .client_gate import ClientGate
 from .decide import (
     NEXT_ACTION_NAMES,
@@ -269,6 +270,9 @@ class RollingUpdate(LoopOperation[UpgradeState]):
             bool(previous and previous.did_write),
             clients,
         )
+        if previous is None and self.initial_stability.observed_at is None:
+            # A time above the default is meant to catch a follower that has lost its leader, but stays Ready.
+            stability = count_ready_time_as_stable(stability, observation, health, STABLE_SECONDS)
         stop_reasons = self._recorder.list_stop_reasons()
         self._release_unneeded_volumes(observation)
         mounted = self._volume_keeper.mounted_ordinals
