@@ -281,6 +281,9 @@ HINT_BY_CODE = {
         "A pod is briefly missing from the Service's endpoints after it starts. If this persists, compare"
         " the Service's selector with the pod's labels."
     ),
+    "ipv6_unsupported": (
+        "Use an IPv4 cluster, or a dual-stack cluster whose first address family is IPv4."
+    ),
     "policies_unenforced": (
         "Turn on the enforcement of NetworkPolicies, and make sure that no other policy admits all pods "
         "to the members or the broker."

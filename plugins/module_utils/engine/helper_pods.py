@@ -5,17 +5,42 @@
 from __future__ import annotations
 
 import contextlib
+import time
 import typing as t
 
 from ..base.aliases import Object
 from ..base.errors import PcError
 from ..base.run_guard import cleaning_up
-from ..base.wait import describe_wait
+from ..base.wait import Waiter, describe_wait
+from ..cluster import views
+from ..cluster.model import Pod
 from ..cluster.names import TRIAL_ROLE
+from ..cluster.related_objects import NODE_SCALE_UP_TIMEOUT_SECONDS, add_autoscaler_status
 from ..k8s.client import Kube, ObjectList
 from ..k8s.lookups import list_object_events
 from ..render.pod_specs import build_helper_selector
 from .pending_pods import explain_pending_pod, has_ended, has_image_error
+
+POLL_SECONDS = 0.2
+
+
+def diagnose_pod(kube: Kube, pod: Object, container: str) -> Pod:
+    """Return a helper pod's view. Like a member, it has no problem while an autoscaler is adding its node."""
+    return add_autoscaler_status(kube, pod["metadata"]["namespace"], views.parse_pod(pod, container))
+
+
+class StartTimeout:
+    """A limit on a helper pod's start. It counts only from the moment when no new node is expected."""
+
+    def __init__(self, kube: Kube) -> None:
+        self._kube, self._started_at = kube, time.monotonic()
+
+    def has_expired(self, pod: Object, seconds: float) -> bool:
+        """Return whether the pod, in its current state, has used up this time."""
+        is_unschedulable = views.parse_pod(pod, "").problem_code == "pod_unschedulable"
+        if is_unschedulable and not diagnose_pod(self._kube, pod, "").problem_code:
+            self._started_at = time.monotonic()
+        return time.monotonic() - self._started_at > seconds
 
 
 def poll_pods(
@@ -43,17 +68,21 @@ def poll_pods(
 
 
 def wait_for_pod(
-    kube: Kube, pod: Object, is_done: t.Callable[[Object], bool], attempts: t.Iterable[object]
+    kube: Kube, pod: Object, is_done: t.Callable[[Object], bool], waiter: Waiter, timeout_seconds: float
 ) -> Object:
     """Wait until a helper pod is done, and return the pod as it was last read.
 
     The wait also ends if the pod has terminated, was deleted or cannot get its image.
     """
     namespace, name = pod["metadata"]["namespace"], pod["metadata"]["name"]
+    timeout = StartTimeout(kube)
+    attempts = waiter.poll(POLL_SECONDS, timeout_seconds + NODE_SCALE_UP_TIMEOUT_SECONDS)
     for found in poll_pods(kube, namespace, attempts, name):
         describe_wait(f"Helper pod {name} is still starting.")
         pod = found[0] if found else pod
         if not found or is_done(pod) or has_ended(pod) or has_image_error(pod):
+            break
+        if timeout.has_expired(pod, timeout_seconds):
             break
     return pod
 

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """``deploy`` and ``broker`` pass only if a pod that is not a client cannot reach the servers."""
 
+import ipaddress
 import json
 import time
 import tomllib
@@ -9,6 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
+from testbed.settings import POD_SUBNET
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.playbooks import backup_runs
@@ -135,3 +137,18 @@ def test_network_plugin_may_apply_a_change_ten_seconds_late_but_must_apply_it(me
         assert not members.find("statefulset", NAME)
         release_admission()
         assert run.result().exit_code == 0, run.result().output
+
+
+@pytest.mark.core
+def test_address_range_that_admits_pods_fails_deploy_wherever_the_test_pod_lands(members):
+    failure = members.play("deploy", pc_evidence=False, pc_api_server_cidrs=[POD_SUBNET]).failure()
+    assert failure["reason"] == "policies_unenforced" and POD_SUBNET in failure["msg"], failure
+    assert "pc_api_server_cidrs" in failure["hint"]
+
+    members.play_successfully("deploy")
+    addresses = [pod["status"]["podIP"] for pod in members.get("pods")["items"] if pod["status"].get("podIP")]
+    # New pods get higher addresses, so the test pod is outside this range.
+    cidr = str(ipaddress.ip_network(f"{min(addresses, key=ipaddress.ip_address)}/31", strict=False))
+    apply_policy(members, "range", {"podSelector": {}, "ingress": [{"from": [{"ipBlock": {"cidr": cidr}}]}]})
+    failure = members.play("deploy", pc_evidence=False).failure()
+    assert failure["reason"] == "policies_unenforced" and cidr in failure["msg"], failure

@@ -73,10 +73,15 @@ codes:
       *To confirm:* Run ``kubectl get endpointslices``.
     hint: >-
       A pod is briefly missing from the Service's endpoints after it starts. If this persists, compare the Service's selector with the pod's labels.
+  ipv6_unsupported:
+    meaning: |
+      The Kubernetes cluster gives its Services IPv6 addresses, but RobustMQ 0.4 listens only on IPv4. Nothing was written.
+    hint: >-
+      Use an IPv4 cluster, or a dual-stack cluster whose first address family is IPv4.
   policies_unenforced:
     meaning: |
       A test pod that is not a client has connected to a port without authentication, or the members' NetworkPolicy is missing. The network plugin
-      enforces no NetworkPolicies, or another policy admits that pod (see :doc:`security`).
+      enforces no NetworkPolicies, or another policy admits that pod. An ``ipBlock`` that includes the addresses of pods fails too (see :doc:`security`).
 
       ``deploy`` and ``broker`` fail. They only warn if they have started stopped members or a stopped broker.
     hint: >-

@@ -15,7 +15,6 @@ from ...base.wait import describe_wait
 from ...cluster import broker_names, broker_outage, sizing, views
 from ...cluster.broker_names import CONTAINER, RESTART_ANNOTATION
 from ...cluster.managed_broker import Broker, find_managed_broker, patch_statefulset, read_broker
-from ...cluster.related_objects import add_autoscaler_status
 from ...cluster.server_exit import LOG_IN_STATUS, MEMORY_HINT, explain_exit
 from ...engine import helper_pods
 from ...engine.context import ModuleContext
@@ -163,9 +162,7 @@ def _raise_if_volume_is_unusable(kube: Kube, broker: Broker) -> None:
         raise full.to_error()
     if broker.pod is None or broker.pod["status"].get("phase") != "Pending":
         return
-    pod = add_autoscaler_status(
-        kube, broker.pod["metadata"]["namespace"], views.parse_pod(broker.pod, CONTAINER)
-    )
+    pod = helper_pods.diagnose_pod(kube, broker.pod, CONTAINER)
     if (pod.node or pod.problem_code) and (reason := broker_outage.explain_unusable_volume(kube, broker)):
         raise reason.to_error()
 

@@ -26,7 +26,6 @@ from ...server.profiles import Profile
 from ..members import Members
 from .pod import choose_python_image
 
-POLL_SECONDS = 0.5
 PENDING_TIMEOUT_SECONDS = 120  # includes the image pull
 START_TIMEOUT_SECONDS = 120
 REQUESTS = {"cpu": "100m", "memory": "256Mi"}
@@ -55,13 +54,9 @@ def explain_failed_start(ctx: ModuleContext, members: Members, broker: Broker, f
         ctx.log(f"testing the broker's settings and certificate in pod {pod['metadata']['name']}")
         for dependent in objects.build_dependents(pod, profile, files):
             kube.create(dependent)
-        pod = helper_pods.wait_for_pod(
-            kube, pod, _is_running, ctx.waiter.poll(POLL_SECONDS, PENDING_TIMEOUT_SECONDS)
-        )
+        pod = helper_pods.wait_for_pod(kube, pod, _is_running, ctx.waiter, PENDING_TIMEOUT_SECONDS)
         if _is_running(pod):
-            pod = helper_pods.wait_for_pod(
-                kube, pod, _is_serving, ctx.waiter.poll(POLL_SECONDS, START_TIMEOUT_SECONDS)
-            )
+            pod = helper_pods.wait_for_pod(kube, pod, _is_serving, ctx.waiter, START_TIMEOUT_SECONDS)
         if _is_serving(pod):
             return ""
         is_evicted = pod["status"].get("reason") or "DisruptionTarget" in get_true_condition_types(pod)

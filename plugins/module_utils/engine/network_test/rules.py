@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import hashlib
+import ipaddress
 import json
 import typing as t
 from dataclasses import dataclass
@@ -32,6 +33,21 @@ def has_target_ended(pod: Object, profile: Profile) -> bool:
     """Return whether this is the test's empty server, and has ended. The pod's phase shows that late."""
     is_ended = has_ended(pod) or get_exit_code(pod, profile.container_name) is not None
     return is_ended and pod["metadata"]["labels"].get(names.ROLE_LABEL) == TARGET_ROLE
+
+
+def get_ipv4_address(pod: Object) -> str:
+    """Return the pod's IPv4 address, which a dual-stack cluster may list second, or else its only address."""
+    status = pod.get("status", {})
+    addresses = [status.get("podIP", ""), *(each["ip"] for each in status.get("podIPs") or ())]
+    return next((address for address in addresses if "." in address), addresses[0])
+
+
+class PodInIpBlock(t.NamedTuple):
+    """A pod that a NetworkPolicy admits by its address."""
+
+    pod_name: str
+    policy_name: str
+    cidr: str
 
 
 @dataclass(frozen=True)
@@ -73,6 +89,25 @@ class GuardedPorts:
             if any(_is_selected(peer, pod) for peers in self._list_sources(policy) for peer in peers)
         ]
 
+    def find_pod_in_ip_block(self, pods: t.Iterable[Object]) -> PodInIpBlock | None:
+        """Return the first pod whose address an ``ipBlock`` admits. Host-network pods are skipped."""
+        blocks = self.list_ip_blocks()
+        for pod in (pod for pod in pods if not pod["spec"].get("hostNetwork") and not has_ended(pod)):
+            for policy_name, block in blocks:
+                if _is_in_block(get_ipv4_address(pod), block):
+                    return PodInIpBlock(pod["metadata"]["name"], policy_name, block["cidr"])
+        return None
+
+    def list_ip_blocks(self) -> list[tuple[str, Object]]:
+        """Return each ``ipBlock`` that opens a port to several addresses, with its policy's name."""
+        return [
+            (policy["metadata"]["name"], peer["ipBlock"])
+            for policy in self.policies
+            for peers in self._list_sources(policy)
+            for peer in peers
+            if "ipBlock" in peer and _parse_cidr(peer["ipBlock"]["cidr"]).num_addresses > 1
+        ]
+
     def _list_sources(self, policy: Object) -> list[list[Object]]:
         """Return the peers of each rule that opens one of the ports. An empty peer stands for any source."""
         spec, template = policy["spec"], self.statefulset["spec"]["template"]
@@ -97,6 +132,17 @@ class GuardedPorts:
             return True
         first = int(number_by_name.get(entry["port"], 0) if isinstance(entry["port"], str) else entry["port"])
         return any(first <= port <= int(entry.get("endPort", first)) for port in self.ports)
+
+
+def _parse_cidr(cidr: str) -> ipaddress.IPv4Network | ipaddress.IPv6Network:
+    return ipaddress.ip_network(cidr, strict=False)
+
+
+def _is_in_block(address: str, block: Object) -> bool:
+    def is_in(cidr: str) -> bool:
+        return bool(address) and ipaddress.ip_address(address) in _parse_cidr(cidr)
+
+    return is_in(block["cidr"]) and not any(map(is_in, block.get("except") or ()))
 
 
 def _is_selected(peer: Object, pod: Object) -> bool:

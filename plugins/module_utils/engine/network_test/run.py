@@ -17,12 +17,12 @@ import typing as t
 from dataclasses import dataclass, replace
 
 from ...base.aliases import Object
-from ...base.errors import InvalidObject, PcError, Refused, end_sentence
+from ...base.errors import Forbidden, InvalidObject, PcError, Refused, end_sentence
 from ...base.reasons import get_rule
 from ...base.run_guard import cleaning_up
 from ...base.timing import STEP_TIMEOUT_SECONDS, STUCK_TIMEOUT_SECONDS
 from ...base.wait import StuckDetector, Waiter, describe_wait
-from ...cluster import names, views
+from ...cluster import names, node_search, views
 from ...cluster.server_exit import explain_exit
 from ...k8s.client import require_statefulset
 from ...k8s.objects import get_container_status, get_exit_code
@@ -150,14 +150,34 @@ class _Test:
         with contextlib.ExitStack() as cleanup:
             policy = guarded.own_policy
             servers = [self._start_stand_in(cleanup, policy, ports)] if use_stand_in else self._read_servers()
-            hosts = [pod["status"]["podIP"] for pod in servers]
+            hosts = [rules.get_ipv4_address(pod) for pod in servers]
             client = objects.build_client(policy, self.members, self.profile, run_id, hosts, ports)
-            if not self._is_blocked_without_admission(cleanup, self._create(cleanup, client), servers):
-                raise self._build_open_error(replace(guarded, ports=ports), example, servers[0])
+            client, is_blocked = self._connect_and_block(cleanup, self._create(cleanup, client), servers)
+            tested = replace(guarded, ports=ports)
+            in_block = tested.find_pod_in_ip_block([client])
+            if not is_blocked and not in_block:
+                raise self._build_open_error(tested, example, servers[0])
+            # A blocked pod in such a range shows that the network plugin applies no ipBlock to pods.
+            if not (is_blocked and in_block) and (exposed := in_block or self._find_pod_in_ip_block()):
+                raise self._build_ip_block_error(exposed)
 
-    def _is_blocked_without_admission(
+    def _find_pod_in_ip_block(self) -> rules.PodInIpBlock | None:
+        """Search the namespace's pods, and then those of some nodes if this account may list them."""
+        kube, guarded = self.ctx.kube, self.guarded
+        if not guarded.list_ip_blocks():
+            return None
+        if found := guarded.find_pod_in_ip_block(kube.list_objects("Pod", self.ctx.namespace).items):
+            return found
+        with contextlib.suppress(Forbidden):
+            for node in next(node_search.iter_node_pages(kube, first_page_size=node_search.SMALL_PAGE_SIZE)):
+                if found := guarded.find_pod_in_ip_block(kube.list_pods_on_node(node["metadata"]["name"])):
+                    return found
+        return None
+
+    def _connect_and_block(
         self, cleanup: contextlib.ExitStack, client: Object, servers: list[Object]
-    ) -> bool:
+    ) -> tuple[Object, bool]:
+        """Return the started client, and whether it is blocked once no policy admits it."""
         policies = objects.build_policies(client, self.guarded.statefulset)
         _egress, admission = [self._create(cleanup, each) for each in policies]
         self._wait_for_start(client, objects.CONNECTS)
@@ -167,8 +187,8 @@ class _Test:
                 "Check whether a cluster-wide network policy blocks traffic between the namespace's pods.",
             )
         self.ctx.kube.delete(admission)
-        self._wait_for_start(client, objects.BLOCKED)
-        return self._wait_for_success(client, objects.BLOCKED, BLOCK_SECONDS, servers)
+        client = self._wait_for_start(client, objects.BLOCKED)
+        return client, self._wait_for_success(client, objects.BLOCKED, BLOCK_SECONDS, servers)
 
     def _read_servers(self) -> list[Object]:
         pods = self.ctx.kube.list_objects("Pod", self.ctx.namespace).items
@@ -220,7 +240,7 @@ class _Test:
             pod, state = current, get_container_status(current, container).get("state", {})
             if state.keys() & {"running", "terminated"} and pod["status"].get("podIP"):
                 return pod
-            problem = views.parse_pod(pod, container).problem_code
+            problem = helper_pods.diagnose_pod(self.ctx.kube, pod, container).problem_code
             if has_ended(pod) or is_stuck(problem if get_rule(problem).is_stuck else "", self.ctx.kube.now()):
                 break
         self._raise_if_server_ended(pod)
@@ -259,6 +279,19 @@ class _Test:
     def _build_untested_error(self, cause: str, hint: str = "Run the playbook again.") -> Refused:
         text = f"Cannot test whether NetworkPolicy {self.guarded.name} blocks other pods: {cause}"
         return Refused("policy_untested", end_sentence(text), f"{hint} {ACCEPT_HINT}")
+
+    def _build_ip_block_error(self, exposed: rules.PodInIpBlock) -> Refused:
+        text = (
+            f"The pods of StatefulSet {self.guarded.name} are not protected: NetworkPolicy"
+            f" {exposed.policy_name} admits the addresses {exposed.cidr}, which include that of pod"
+            f" {exposed.pod_name}. Every pod in that range can read and change all data without a password."
+        )
+        hint = (
+            "Remove that range from ``pc_api_server_cidrs``, ``pc_clients`` or your own policy, and run the"
+            " ``deploy`` playbook. Admit pods by their labels. The playbooks need no range if they may use"
+            " ``pods/portforward``."
+        )
+        return Refused("policies_unenforced", text, f"{hint} {ACCEPT_HINT}")
 
     def _build_open_error(self, tested: GuardedPorts, client: Object, server: Object) -> Refused:
         ports = " or ".join(map(str, tested.ports))

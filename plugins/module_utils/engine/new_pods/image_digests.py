@@ -8,7 +8,7 @@ import typing as t
 
 from ...base.aliases import Object
 from ...base.errors import InvalidObject
-from ...base.wait import poll_until_timeout
+from ...base.wait import Waiter
 from ...k8s.objects import get_container_status, get_exit_code
 from ...render import pod_specs
 from ...server.profiles import Profile, find_server_container
@@ -17,7 +17,6 @@ from ..context import ModuleContext
 from ..pending_pods import has_ended, has_image_error
 
 TEST_ROLE = "image"
-POLL_SECONDS = 0.2
 
 
 class ImageTest(t.NamedTuple):
@@ -61,8 +60,9 @@ def inspect_image(
     """Run a short command in the image. ``members`` is their StatefulSet."""
     pod = _build_test_pod(members, profile, image, timeout_seconds)
     try:
-        attempts = poll_until_timeout(timeout_seconds, POLL_SECONDS)
-        pod = helper_pods.wait_for_pod(ctx.kube, ctx.kube.create(pod), has_ended, attempts)
+        pod = helper_pods.wait_for_pod(
+            ctx.kube, ctx.kube.create(pod), has_ended, Waiter(timeout_seconds), timeout_seconds
+        )
         if get_exit_code(pod, TEST_ROLE) is not None:
             return ImageTest(get_image_reference(pod, TEST_ROLE))
         return ImageTest(obstacle=helper_pods.explain_failure(ctx.kube, pod), is_missing=has_image_error(pod))

@@ -14,11 +14,11 @@ import typing as t
 from ...base.aliases import Object
 from ...base.errors import InvalidObject, Refused, end_sentence, raise_first
 from ...base.wait import Waiter, describe_wait
-from ...cluster import node_search, scheduling, sizing, views
+from ...cluster import node_search, scheduling, sizing
 from ...cluster.names import TRIAL_ROLE
 from ...cluster.nodes import fit
 from ...cluster.nodes.fit import Placeholder, Successor
-from ...cluster.related_objects import NODE_SCALE_UP_TIMEOUT_SECONDS, add_autoscaler_status
+from ...cluster.related_objects import NODE_SCALE_UP_TIMEOUT_SECONDS
 from ...k8s.client import Kube, require_statefulset
 from ...k8s.lookups import drop_node_size_error_if_autoscaled, has_node_autoscaler
 from ...render import pod_specs
@@ -128,7 +128,7 @@ class FitCheck:
         for found in helper_pods.poll_pods(ctx.kube, ctx.namespace, attempts, pod["metadata"]["name"]):
             describe_wait(f"No node has capacity for the new pod {placeholder.pod_names[0]} yet. {cause}")
             pod = found[0] if found else pod
-            view = add_autoscaler_status(ctx.kube, ctx.namespace, views.parse_pod(pod, CONTAINER))
+            view = helper_pods.diagnose_pod(ctx.kube, pod, CONTAINER)
             if view.node or pod["status"].get("nominatedNodeName"):
                 return ""
             # The problem code is empty before the scheduler's first attempt, and while a node is being added.

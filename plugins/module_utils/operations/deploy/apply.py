@@ -306,7 +306,9 @@ def dry_run_objects(
     with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
         futures = [pool.submit(_dry_run_object, kube, cluster, obj, facts, force) for obj in objects]
     changes = [future.result() for future in futures]
-    raise_first(plan.check_object_count_quotas(changes, facts.quotas))
+    raise_first(
+        [*plan.check_ip_family(cluster, changes), *plan.check_object_count_quotas(changes, facts.quotas)]
+    )
     return changes
 
 

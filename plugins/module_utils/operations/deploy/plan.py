@@ -39,6 +39,7 @@ from ...render.member_services import AddressPlan
 from ...render.preserved_settings import ActiveConfigs
 from ...render.settings import ClusterSpec
 from ...server import versions
+from ...server.shards import has_message_storage
 from . import existing_objects
 
 NO_ACTIVE_CONFIGS = ActiveConfigs()
@@ -159,6 +160,22 @@ def check_preconditions(
             cluster, by_kind["StatefulSet"], facts, "StorageClass" in by_kind
         )
     return refusals
+
+
+def check_ip_family(cluster: ClusterSpec, changes: t.Iterable[ObjectChange]) -> list[Refused]:
+    """Return an error if a new Service would lead to addresses on which the server does not listen."""
+    names = [
+        change.desired["metadata"]["name"]
+        for change in changes
+        if change.desired["kind"] == "Service" and change.current is None
+        if change.dry_run_result["spec"].get("ipFamilies") == ["IPv6"]
+    ]
+    if not (names and has_message_storage(cluster.profile)):
+        return []
+    text = (
+        f"Cannot deploy {cluster.name}: Service {names[0]} would get IPv6, but RobustMQ listens only on IPv4."
+    )
+    return [Refused("ipv6_unsupported", text)]
 
 
 def check_object_count_quotas(changes: t.Iterable[ObjectChange], quotas: t.Iterable[Object]) -> list[Refused]:

@@ -14,7 +14,6 @@ from ....k8s.client import require_statefulset
 from ....render import pod_specs
 from . import move_pods
 
-POLL_SECONDS = 0.2
 ANCHOR_SECONDS = 300  # long enough for an old pod to terminate and for its successor to be scheduled
 
 
@@ -46,7 +45,7 @@ def wait_for_mount(ctx: ModuleContext, pod: Object, timeout_seconds: float) -> N
 
     :raises TimedOut: the pod did not get that far in time, has failed, or was deleted.
     """
-    pod = helper_pods.wait_for_pod(ctx.kube, pod, is_idle, ctx.waiter.poll(POLL_SECONDS, timeout_seconds))
+    pod = helper_pods.wait_for_pod(ctx.kube, pod, is_idle, ctx.waiter, timeout_seconds)
     if not is_idle(pod):
         raise TimedOut(
             f"Helper pod {pod['metadata']['name']} did not mount its volume on node"

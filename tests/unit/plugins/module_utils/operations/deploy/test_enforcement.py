@@ -3,6 +3,7 @@
 """Which NetworkPolicies make a new test necessary, which ports are tested, and the advice for a platform."""
 
 import tomllib
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
@@ -10,6 +11,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.n
     objects,
     platforms,
     rules,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.deploy.plan import (
+    check_ip_family,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
@@ -118,3 +122,30 @@ def test_empty_server_avoids_the_ephemeral_http_port_unless_that_port_is_tested(
     members["spec"]["template"]["spec"]["containers"][0] |= server
     files = objects.build_target(OWN, members, profile, tested)["metadata"]["annotations"]
     assert tomllib.loads(files[profile.config_file])["http_port"] == http_port
+
+
+@pytest.mark.parametrize(
+    "block, pod_fields, is_found",
+    [
+        ({"cidr": "10.0.0.0/16"}, {}, True),
+        ({"cidr": "10.0.1.9/24"}, {}, True),
+        ({"cidr": "10.0.0.0/16", "except": ["10.0.1.0/24"]}, {}, False),
+        ({"cidr": "10.0.0.0/16"}, {"hostNetwork": True}, False),
+        ({"cidr": "10.0.1.5/32"}, {}, False),  # the address of a tunnel pod
+        ({"cidr": "10.1.0.0/16"}, {}, False),
+        ({"cidr": "fd01::/64"}, {}, False),
+    ],
+)
+def test_pod_in_an_admitted_address_range_is_found(block, pod_fields, is_found):
+    status = {"podIP": "fd00::5", "podIPs": [{"ip": "fd00::5"}, {"ip": "10.0.1.5"}]}
+    pod = {"metadata": {"name": "web"}, "spec": pod_fields, "status": status}
+    found = build_ports(OWN, build_policy("vpc", {"from": [{"ipBlock": block}]})).find_pod_in_ip_block([pod])
+    assert found == (("web", "vpc", block["cidr"]) if is_found else None)
+
+
+@pytest.mark.parametrize("families, codes", [(["IPv6"], ["ipv6_unsupported"]), (["IPv4"], []), (None, [])])
+def test_new_service_that_would_get_ipv6_is_rejected(families, codes):
+    service = {"kind": "Service", "metadata": {"name": "pc"}, "spec": {"ipFamilies": families}}
+    change = SimpleNamespace(desired=service, current=None, dry_run_result=service)
+    errors = check_ip_family(SimpleNamespace(name="pc", profile=PROFILES["v0_4"]), [change])
+    assert [error.reason for error in errors] == codes
