@@ -116,6 +116,12 @@ options:
     type: bool
     default: false
     version_added: "0.7.0"
+  open_storage:
+    description: Open the restic repository in check mode too, as a real backup does. A missing repository is
+      initialized, and stale locks are removed. A move uses this before it stops the broker.
+    type: bool
+    default: false
+    version_added: "0.8.0"
   list_kept:
     description: List the cluster's backups and kept volumes, instead of creating a backup.
     type: bool
@@ -237,8 +243,8 @@ seconds:
     - Duration of each phase, in seconds. C(whole) is the total.
     - C(snapshot) is the time from requesting the snapshot until it was ready to use. C(ready) is the time
       from the start of the backup until then.
-    - C(restic) is the duration of the Job that hashes and stores the files, and C(fill) that of the Job that
-      reads them back and hashes them again.
+    - C(restic) is the duration of the Job that hashes and stores the files. For a VolumeSnapshot, that Job
+      usually reads them back too. Otherwise C(fill) is the duration of the Job that does.
   type: dict
   returned: success and not check mode
 summary:
@@ -288,6 +294,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 SPEC: dict[str, t.Any] = {
     "confirm": {"type": "str", "default": ""},
     "delete_kept": {"type": "list", "elements": "str", "default": []},
+    "open_storage": {"type": "bool", "default": False},
     "list_kept": {"type": "bool", "default": False},
     "rotate_password": {"type": "bool", "default": False, "no_log": False},
     **BACKUP_SPEC,

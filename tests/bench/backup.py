@@ -28,7 +28,7 @@ COPIED_ORDINAL = 2  # the member that a backup copies, as long as it leads no ra
 DATA_MIB = 1024
 VOLUME_SIZE = "3Gi"
 BACKUP_ARGUMENTS = ("backup", "--exclude", "lost+found")
-RESTIC_IMAGE = "restic/restic:0.18.1"
+RESTIC_IMAGE = "restic/restic:0.20.0"
 # The Job and the manual pod need the same limits, because restic uses every core that it may use. These are
 # the resources that the Job inherits from the members.
 RESTIC_RESOURCES = {
@@ -177,7 +177,10 @@ def measure_job_backup_speed(cluster: Cluster, round_number: int) -> float:
 def measure_job_restore_speed(cluster: Cluster, round_number: int) -> float:
     """Back up to a new repository, and return the MiB per second of the Job that restores to a new volume."""
     backup = backup_runs.create_backup(
-        cluster, pc_backup_method="restic", pc_backup_repository=f"pvc:repository/ours{round_number}"
+        cluster,
+        pc_backup_method="restic",
+        pc_backup_source="cold",  # a VolumeSnapshot is read back by the Job that stores it
+        pc_backup_repository=f"pvc:repository/ours{round_number}",
     )
     mib_per_second: float = backup["bytes"] / 2**20 / backup["seconds"]["fill"]
     return mib_per_second

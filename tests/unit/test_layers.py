@@ -215,6 +215,7 @@ IO_FILES = {
     "operations.backup.run",
     "operations.backup.source_member",
     "operations.backup.steps",
+    "operations.backup.storage_opener",
     "operations.backup.volume",
     "operations.broker.deploy",
     "operations.broker.password",

@@ -10,10 +10,12 @@ from dataclasses import dataclass, replace
 from ..base.aliases import Object
 from ..base.errors import Refused
 from ..cluster.broker_names import BrokerSettings
+from ..copies.jobs import DataMoverTask
 from ..k8s.storage.volume_specs import ReadySnapshot
 from ..records.manifest import Manifest, RestoreLayout, SavedBroker
 from ..records.names import KEY_PREFIX
 from ..records.signed_manifest import Defect, SignedManifest, parse_manifest_files
+from ..records.volumes import HashedFile, Location
 from . import coverage
 
 STATE_LABEL = f"{KEY_PREFIX}backup-state"
@@ -70,6 +72,19 @@ class CopySource(t.NamedTuple):
     volume_snapshot: ReadySnapshot | None = None  # the snapshot that ``pvc`` was created from
     affinity: Object | None = None  # of the pod that reads the PVC
     reads_all: bool = False  # no earlier copy may stand in for unchanged files
+    # The remaining fields add steps to the pod that stores a separate copy.
+    tests_storage: bool = False  # the first step checks that the storage opens
+    proof_pvc: str = ""  # an empty PVC into which the copy is read back
+    optional_steps: tuple[DataMoverTask, ...] = ()
+
+
+class StoredCopy(t.NamedTuple):
+    """What a backup method reports after it has stored a volume."""
+
+    location: Location
+    files: tuple[HashedFile, ...]  # what the PVC had just before; with hashes, except for a live copy
+    files_read_back: tuple[HashedFile, ...] | None = None  # None without a ``proof_pvc``
+    optional_logs: tuple[str, ...] = ()  # of the ``optional_steps`` that have succeeded
 
 
 def parse_stored_backup(

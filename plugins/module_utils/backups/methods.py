@@ -19,7 +19,7 @@ from ..records.names import BackupRef
 from ..records.signed_manifest import SignedManifest
 from ..records.volumes import HashedFile, Location, Volume
 from . import restic, snapshot
-from .manifests import CopySource, StoredBackup
+from .manifests import CopySource, StoredBackup, StoredCopy
 
 
 class BackupMethod(t.Protocol):
@@ -61,23 +61,21 @@ class BackupMethod(t.Protocol):
 
     # Storing
 
-    def store_copy(
-        self, runner: JobRunner, ref: BackupRef, source: CopySource
-    ) -> tuple[Location, tuple[HashedFile, ...]]:
-        """Store the copy of a volume. Return its location, and the files that the PVC had just before.
-
-        The files have hashes, except for a live copy.
+    def store_copy(self, runner: JobRunner, ref: BackupRef, source: CopySource) -> StoredCopy:
+        """Store the copy of a volume.
 
         :raises Refused: the copy could not be stored completely.
         """
 
     def store_manifest(
         self, runner: JobRunner, ref: BackupRef, manifest: Manifest, signed: SignedManifest
-    ) -> None:
+    ) -> set[str] | None:
         """Store the backup manifest with the data, so that it survives the deletion of the namespace.
 
         If the method sets ``STORES_SEPARATE_COPY``, the caller has already written the manifest to a
         temporary ConfigMap that Jobs can mount. Its name ends in ``manifests.UNFINISHED_MANIFEST_SUFFIX``.
+
+        Return the IDs of all copies in the repository, if the same pod has listed them; otherwise None.
         """
 
     def list_stored_backups(self, kube: Kube, ref: BackupRef, runner: JobRunner | None) -> list[StoredBackup]:
@@ -91,12 +89,18 @@ class BackupMethod(t.Protocol):
         """Return whether an object with a backup label belongs to the stored copy and must be kept."""
 
     def find_copies(
-        self, kube: Kube, ref: BackupRef, locations: t.Mapping[str, Location], runner: JobRunner | None
+        self,
+        kube: Kube,
+        ref: BackupRef,
+        locations: t.Mapping[str, Location],
+        runner: JobRunner | None,
+        listed_ids: set[str] | None = None,
     ) -> dict[str, bool]:
         """Return whether each stored copy still exists. Leave out the copies that cannot be checked.
 
         :param locations: the location of each copy, under a key that the caller chooses.
         :param runner: None means that no Job may run.
+        :param listed_ids: what ``store_manifest`` has just returned, which saves a Job.
         """
 
     # Reading, for a restore, a restore test or the verification of a backup

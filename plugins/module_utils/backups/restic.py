@@ -7,6 +7,8 @@ The data and the manifest are separate restic snapshots, identified by their tag
 
 from __future__ import annotations
 
+import contextlib
+import time
 import typing as t
 
 from ..base.aliases import Object, Options
@@ -20,7 +22,7 @@ from ..records.names import BackupRef
 from ..records.signed_manifest import SignedManifest
 from ..records.volumes import HashedFile, Location
 from . import manifests, restic_manifests, restic_repair, restic_retention
-from .manifests import CopySource, StoredBackup
+from .manifests import CopySource, StoredBackup, StoredCopy
 from .restic_manifests import generate_read_only_job_prefix
 from .restic_tags import DATA_TAG, ID_TAG_PREFIX, MANIFEST_TAG, build_series_tag, build_tags
 
@@ -77,11 +79,8 @@ def _probe_repository(runner: JobRunner, job_name: str, lock_seconds: int = 0) -
 
     Both values are empty if the repository opens.
     """
-    task = jobs.limit_wait_for_lock(jobs.build_restic_task(job_name, "cat", "config"), lock_seconds)
     try:
-        result = runner.run(
-            task._replace(retry_seconds=PROBE_RETRY_SECONDS), timeout_seconds=SILENT_PROBE_SECONDS
-        )
+        result = runner.run(_build_probe_task(job_name, lock_seconds))
     except Refused as exc:
         return mover_output.MoverFailure(exc.reason, str(exc))
     if result.exit_code == 0:
@@ -89,21 +88,34 @@ def _probe_repository(runner: JobRunner, job_name: str, lock_seconds: int = 0) -
     return mover_output.classify_failure("restic", result.exit_code, result.log)
 
 
-def store_copy(
-    runner: JobRunner, ref: BackupRef, source: CopySource
-) -> tuple[Location, tuple[HashedFile, ...]]:
-    """Back up the PVC with restic. Return the repository with the restic snapshot's ID, and the PVC's files.
+def _build_probe_task(job_name: str, lock_seconds: int = 0) -> jobs.DataMoverTask:
+    task = jobs.limit_wait_for_lock(jobs.build_restic_task(job_name, "cat", "config"), lock_seconds)
+    return task._replace(retry_seconds=PROBE_RETRY_SECONDS, stall_seconds=SILENT_PROBE_SECONDS)
+
+
+def store_copy(runner: JobRunner, ref: BackupRef, source: CopySource) -> StoredCopy:
+    """List the PVC's files and back them up with restic. The same pod runs the source's other steps.
 
     :raises Refused: restic failed, or did not store every file.
     """
-    tags = build_tags(ref, DATA_TAG)
-    task = jobs.build_backup_task(
-        ref.object_name("store"), source.pvc, source.member_pvc, tags, source.node, source.reads_all
+    name, tags, started_at = ref.object_name("store"), build_tags(ref, DATA_TAG), time.monotonic()
+    build_listing_task = jobs.build_file_listing_task if source.node else jobs.build_file_hashing_task
+    tasks = {"probe": _build_probe_task(name)} if source.tests_storage else {}
+    tasks["list"] = build_listing_task(name, source.pvc)
+    tasks["store"] = jobs.build_backup_task(
+        name, source.pvc, source.member_pvc, tags, source.node, source.reads_all
     )
-    files, result = verification.list_files_and_run(
-        runner, task._replace(affinity=source.affinity), format_progress
-    )
-    summaries = mover_output.list_messages_of_type(result.log, "summary")
+    if source.proof_pvc:
+        # The ID is not known yet. Only a killed pod of this Job used these tags too, for the same files.
+        filters = ("--host", source.member_pvc, "--tag", ",".join(tags))
+        tasks["fill"] = jobs.build_restore_task(name, "latest", source.proof_pvc, *filters)
+        tasks["hash"] = jobs.build_file_hashing_task(name, source.proof_pvc)
+    placed = [task._replace(node=source.node, affinity=source.affinity) for task in tasks.values()]
+    all_logs = runner.run_steps_or_raise([*placed, *source.optional_steps], format_progress)
+
+    logs = dict(zip(tasks, all_logs, strict=False))
+    files = verification.read_file_list(name, logs["list"], needs_hashes=not source.node)
+    summaries = mover_output.list_messages_of_type(logs["store"], "summary")
     summary = summaries[-1] if summaries else {}
 
     stored_count = summary.get("total_files_processed")
@@ -120,18 +132,32 @@ def store_copy(
     added_mib = _bytes_to_mib(added_bytes)
     runner.log(
         f"stored restic snapshot {snapshot_id[:8]} ({added_mib:.1f} MiB of new data)"
-        f" in {result.duration_seconds:.0f} s"
+        f" in {time.monotonic() - started_at:.0f} s"
     )
-    return Location(repository=runner.mover.repository, snapshot=snapshot_id), files
+    return StoredCopy(
+        Location(repository=runner.mover.repository, snapshot=snapshot_id),
+        files,
+        verification.read_file_list(name, logs["hash"], needs_hashes=True) if source.proof_pvc else None,
+        tuple(all_logs[len(tasks) :]),
+    )
 
 
-def store_manifest(runner: JobRunner, ref: BackupRef, manifest: Manifest, signed: SignedManifest) -> None:
-    """Store the manifest as a separate restic snapshot. The manifest's ConfigMap must already exist."""
+def store_manifest(
+    runner: JobRunner, ref: BackupRef, manifest: Manifest, signed: SignedManifest
+) -> set[str] | None:
+    """Store the manifest as a separate restic snapshot. The manifest's ConfigMap must already exist.
+
+    Return the IDs of the cluster's restic snapshots; None if the pod could not list them.
+    """
     host = manifest.source.claim
     tags = ",".join([*build_tags(ref, MANIFEST_TAG), build_series_tag(manifest, signed.signature)])
     args = ("backup", "--host", host, "--tag", tags, "--force", jobs.CONFIGMAP_MOUNT)
     name = ref.object_name(manifests.UNFINISHED_MANIFEST_SUFFIX)
-    runner.run_or_raise(jobs.build_restic_task(name, *args, configmap=name))
+    listing = restic_retention.build_listing_task(ref, name)._replace(is_optional=True)
+    _log, *listed = runner.run_steps_or_raise([jobs.build_restic_task(name, *args, configmap=name), listing])
+    with contextlib.suppress(Refused):
+        return {snapshot["id"] for snapshot in restic_retention.read_listing(name, "".join(listed))}
+    return None
 
 
 def list_stored_backups(kube: Kube, ref: BackupRef, runner: JobRunner | None) -> list[StoredBackup]:
@@ -151,7 +177,11 @@ def is_part_of_copy(location: Location, obj: Object) -> bool:
 
 
 def find_copies(
-    kube: Kube, ref: BackupRef, locations: t.Mapping[str, Location], runner: JobRunner | None
+    kube: Kube,
+    ref: BackupRef,
+    locations: t.Mapping[str, Location],
+    runner: JobRunner | None,
+    listed_ids: set[str] | None = None,
 ) -> dict[str, bool]:
     """Return whether each copy that was stored in the runner's repository is still there."""
     snapshot_ids = {
@@ -161,8 +191,9 @@ def find_copies(
     }
     if runner is None or not snapshot_ids:
         return {}
-    snapshots = restic_retention.list_snapshots(runner, ref, f"{generate_read_only_job_prefix(ref)}-find")
-    listed_ids = {snapshot["id"] for snapshot in snapshots}
+    if listed_ids is None:
+        job_name = f"{generate_read_only_job_prefix(ref)}-find"
+        listed_ids = {snapshot["id"] for snapshot in restic_retention.list_snapshots(runner, ref, job_name)}
     return {key: snapshot_id in listed_ids for key, snapshot_id in snapshot_ids.items()}
 
 
@@ -197,7 +228,9 @@ def restore_into_pvc(
     task = jobs.build_restore_task(
         ref.object_name(job_suffix), mover_output.validate_snapshot_id(location.snapshot), pvc
     )
-    return verification.fill_and_hash_files(runner, task._replace(affinity=affinity), format_progress)
+    steps = [task._replace(affinity=affinity), jobs.build_file_hashing_task(task.name, pvc)]
+    _log, file_list = runner.run_steps_or_raise(steps, format_progress)
+    return verification.read_file_list(task.name, file_list, needs_hashes=True)
 
 
 delete_backups = restic_retention.delete_backups

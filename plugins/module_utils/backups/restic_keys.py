@@ -76,7 +76,7 @@ class RepositoryKeys:
         task = task._replace(
             password_key=password_key, fatal_exit_codes=(*task.fatal_exit_codes, jobs.LOCKED_EXIT_CODE)
         )
-        result = self.runner.run(task, timeout_seconds=SILENT_PROBE_SECONDS)
+        result = self.runner.run(task._replace(stall_seconds=SILENT_PROBE_SECONDS))
         if result.exit_code not in (0, accepted):
             code, message = mover_output.classify_failure(task.program, result.exit_code, result.log)
             raise self.runner.build_job_failure_error(code, f"Job {task.name} failed: {message}")

@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Removes expired backups from a restic repository that may deny some or all deletions.
 
-restic 0.18 exits with 0 after a deletion that failed, and its ``forget --prune`` then deletes the data of
-snapshots that still exist. So only a new listing shows what was removed, and prune is a separate command.
+Before 0.19, restic exits with 0 after a deletion that failed, and its ``forget --prune`` then deletes the
+data of snapshots that still exist. So only a new listing shows what was removed, and prune is a separate
+command. A command that depends on an earlier command's output cannot share its pod.
 """
 
 from __future__ import annotations
@@ -69,9 +70,17 @@ def list_snapshots(
     :param takes_lock: also test whether the storage lets restic delete its lock file.
     :raises Refused: the list is incomplete, or the lock file was not deleted.
     """
+    return read_listing(job_name, runner.run_or_raise(build_listing_task(ref, job_name, takes_lock)).log)
+
+
+def build_listing_task(ref: BackupRef, job_name: str, takes_lock: bool = False) -> jobs.DataMoverTask:
+    """Return the task of ``list_snapshots``."""
     args = ("snapshots", *(() if takes_lock else ("--no-lock",)), "--tag", build_cluster_tag(ref))
-    task = jobs.build_restic_task(job_name, *args)
-    log = runner.run_or_raise(task).log
+    return jobs.build_restic_task(job_name, *args)
+
+
+def read_listing(job_name: str, log: str) -> list[Object]:
+    """Return the snapshots in the log of a listing task, and raise as ``list_snapshots`` does."""
     if LOCK_NOT_DELETED_TEXT in log:  # the lock files that stay would block every forget
         raise Refused(
             "retention_failed",
@@ -84,7 +93,7 @@ def list_snapshots(
     if (not snapshots and "[]" not in log.split()) or "could not load snapshots" in log:
         raise Refused(
             "listing_incomplete",
-            f"Cannot tell which backups the restic repository contains: the log of Job {task.name} has no"
+            f"Cannot tell which backups the restic repository contains: the log of Job {job_name} has no"
             " complete list of snapshots.",
         )
     return snapshots
@@ -97,20 +106,26 @@ def _forget_snapshots(
 
     The manifests go first, so that the repository never lists a backup whose data is gone.
     """
-    # A killed pod never releases its lock, and any lock blocks a forget. ``restic unlock`` removes locks
-    # that were not renewed for 30 minutes.
-    runner.run_or_raise(jobs.build_restic_task(ref.object_name("unlock"), "unlock"))
-    first_error = ""
+    first_error, is_first = "", True
     for step, select in enumerate((select_manifests, _select_data_without_manifest), start=1):
         snapshot_ids = [snapshot["id"] for snapshot in select(snapshots) if snapshot["id"] in unwanted_ids]
         if not snapshot_ids:
             continue
-        task = jobs.build_restic_task(ref.object_name(f"forget{step}"), "forget", *snapshot_ids)
-        failure = _run_deleting_task(runner, task, FORGET_TIMEOUT_SECONDS)
+        name = ref.object_name(f"forget{step}")
+        # A killed pod never releases its lock, and any lock blocks a forget. ``restic unlock`` removes locks
+        # that were not renewed for 30 minutes.
+        tasks = [jobs.build_restic_task(name, "unlock")] if is_first else []
+        forget = jobs.build_restic_task(name, "forget", *snapshot_ids)
+        tasks.append(forget._replace(stall_seconds=FORGET_TIMEOUT_SECONDS))
+        listing = build_listing_task(ref, name)._replace(is_optional=True)
+        failure, logs = _run_deleting_steps(runner, *tasks, listing)
         if failure.code == "repository_locked" and step == 1:
             raise Refused(failure.code, failure.message)
-        first_error = first_error or failure.message
-        snapshots = list_snapshots(runner, ref, ref.object_name(f"list{step}"))
+        first_error, is_first = first_error or failure.message, False
+        if len(logs) > len(tasks):
+            snapshots = read_listing(name, logs[-1])
+        else:
+            snapshots = list_snapshots(runner, ref, ref.object_name(f"list{step}"))
     return snapshots, first_error
 
 
@@ -127,26 +142,26 @@ def _prune(runner: JobRunner, ref: BackupRef) -> str:
     """
     for job_suffix, options in (("prune", ("--max-repack-size", "0")), ("repack", ())):
         task = jobs.build_restic_task(ref.object_name(job_suffix), "prune", *options)
-        if error := _run_deleting_task(runner, task).message:
+        if error := _run_deleting_steps(runner, task)[0].message:
             return error
     return ""
 
 
-def _run_deleting_task(
-    runner: JobRunner, task: jobs.DataMoverTask, timeout_seconds: float = 0
-) -> mover_output.MoverFailure:
-    """Run a restic command that deletes files, and return why it failed. Both values are empty on success."""
+def _run_deleting_steps(
+    runner: JobRunner, *tasks: jobs.DataMoverTask
+) -> tuple[mover_output.MoverFailure, list[str]]:
+    """Run restic commands that delete files in one pod. Return why they failed, and their logs.
+
+    Both values of the failure are empty on success.
+    """
     try:
-        result = runner.run(task, timeout_seconds=timeout_seconds)
+        logs = runner.run_steps_or_raise(tasks)
     except (Refused, TimedOut) as exc:
         if get_rule(exc.reason).control_lost:
             raise
-        return mover_output.MoverFailure(exc.reason, str(exc))
-    if deletion_error := mover_output.find_deletion_error(result.log):
-        return mover_output.MoverFailure("retention_failed", deletion_error)
-    if result.exit_code == 0:
-        return mover_output.MoverFailure("", "")
-    return mover_output.classify_failure(task.program, result.exit_code, result.log)
+        return mover_output.MoverFailure(exc.reason, str(exc)), []
+    deletion_error = mover_output.find_deletion_error("\n".join(logs))
+    return mover_output.MoverFailure("retention_failed" if deletion_error else "", deletion_error), logs
 
 
 def _describe_backups_left(backup_ids: t.Sequence[str], cause: str) -> str:

@@ -27,7 +27,7 @@ from ..records.signed_manifest import (
 )
 from ..records.volumes import HashedFile, Location
 from . import manifests
-from .manifests import MANIFEST_ANNOTATION, CopySource, StoredBackup
+from .manifests import MANIFEST_ANNOTATION, CopySource, StoredBackup, StoredCopy
 
 STORES_SEPARATE_COPY, NEEDS_SECRET = False, False
 LOCATION_FIELDS: tuple[str, ...] = ("name", "content", "handle", "driver")
@@ -50,9 +50,7 @@ def repair_storage(runner: JobRunner, ref: BackupRef) -> None:
     """Do nothing, because a new VolumeSnapshot does not depend on another backup."""
 
 
-def store_copy(
-    runner: JobRunner, ref: BackupRef, source: CopySource
-) -> tuple[Location, tuple[HashedFile, ...]]:
+def store_copy(runner: JobRunner, ref: BackupRef, source: CopySource) -> StoredCopy:
     """Return the name and identifiers of the source's VolumeSnapshot, and its files with their hashes.
 
     No data is copied, because the VolumeSnapshot itself is the backup.
@@ -66,7 +64,8 @@ def store_copy(
         size=snapshot.restore_size_bytes,
         node=dict(snapshot.node_label),
     )
-    return location, list_files_with_hashes(runner, ref.object_name("hash"), source.pvc, source.affinity)
+    files = list_files_with_hashes(runner, ref.object_name("hash"), source.pvc, source.affinity)
+    return StoredCopy(location, files)
 
 
 def store_manifest(runner: JobRunner, ref: BackupRef, manifest: Manifest, signed: SignedManifest) -> None:
@@ -133,7 +132,11 @@ def is_part_of_copy(location: Location, obj: Object) -> bool:
 
 
 def find_copies(
-    kube: Kube, ref: BackupRef, locations: t.Mapping[str, Location], runner: JobRunner | None
+    kube: Kube,
+    ref: BackupRef,
+    locations: t.Mapping[str, Location],
+    runner: JobRunner | None,
+    listed_ids: set[str] | None = None,
 ) -> dict[str, bool]:
     """Return whether each storage snapshot has a VolumeSnapshotContent that is not being deleted."""
     contents = kube.list_objects("VolumeSnapshotContent").items if locations else []

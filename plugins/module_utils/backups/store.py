@@ -164,10 +164,13 @@ class BackupStore:
         backups = catalog.merge_backup_lists(self.list_backups_from_configmaps(), from_storage, signing_keys)
         return self.mark_lost_backups(backups, runner)
 
-    def mark_lost_backups(self, backups: list[StoredBackup], runner: JobRunner | None) -> list[StoredBackup]:
+    def mark_lost_backups(
+        self, backups: list[StoredBackup], runner: JobRunner | None, listed_ids: set[str] | None = None
+    ) -> list[StoredBackup]:
         """Return the backups, with ``is_data_lost`` set on each backup whose stored data no longer exists.
 
         :param runner: reads a repository. A backup in any other repository keeps its recorded state.
+        :param listed_ids: the copies in the runner's repository, if they are known already.
         """
         locations_by_method: dict[str, dict[str, Location]] = {name: {} for name in METHODS}
         for backup in backups:
@@ -181,7 +184,8 @@ class BackupStore:
         is_lost: dict[str, bool] = {}
         ref = BackupRef(self.namespace, self.name, "")
         for name, locations in locations_by_method.items():
-            for key, exists in METHODS[name].find_copies(self.kube, ref, locations, runner).items():
+            found = METHODS[name].find_copies(self.kube, ref, locations, runner, listed_ids)
+            for key, exists in found.items():
                 backup_id = key.rpartition("/")[0]
                 is_lost[backup_id] = is_lost.get(backup_id) or not exists
         return [replace(each, is_data_lost=is_lost.get(each.id, each.is_data_lost)) for each in backups]

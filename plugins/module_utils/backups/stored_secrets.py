@@ -15,6 +15,7 @@ import base64
 import hashlib
 import secrets
 import typing as t
+from dataclasses import dataclass
 
 from ..base.aliases import Object
 from ..base.errors import PcError, Refused, Unreachable, end_sentence
@@ -23,6 +24,7 @@ from ..base.wait import describe_wait
 from ..cluster.model import Reason
 from ..copies import jobs, mover_output
 from ..copies.job_runner import JobRunner
+from ..k8s.client import Kube
 from ..k8s.http.pod_request import PodRequest, PortForwardUnavailable
 from ..records.manifest import Manifest, StoredSecrets
 from ..records.names import BackupRef
@@ -54,59 +56,92 @@ class SecretsUnavailable(Exception):
     """The backup's Secrets cannot be read. The message is a clause that says why."""
 
 
-def store_secrets(
-    runner: JobRunner, ref: BackupRef, tls_secret: str, statefulset: Object, profile: Profile
-) -> tuple[StoredSecrets | None, list[Reason]]:
-    """Store the Secrets that the members and the broker use, and read them back.
+@dataclass(frozen=True)
+class SecretsToStore:
+    """The Secrets that the members and the broker use. A missing Secret does not block the backup."""
 
-    Return the manifest's entry, if any, and the warnings. A missing Secret does not block the backup.
+    names: t.Mapping[str, str]  # of those that exist, by kind
+    problems: tuple[str, ...]  # why the others are left out
+
+    def build_steps(self, ref: BackupRef) -> tuple[jobs.DataMoverTask, ...]:
+        """Return the optional steps with which another Job stores the Secrets and reads them back."""
+        if not self.names:
+            return ()
+        filters = ("--host", ref.name, "--tag", ",".join(build_tags(ref, DATA_TAG)), "--path", FOLDER)
+        steps = self._build_storing_task(ref), _build_reading_task("", "latest", *filters)
+        return tuple(step._replace(is_optional=True) for step in steps)
+
+    def store(
+        self, runner: JobRunner, ref: BackupRef, step_logs: t.Sequence[str] = ()
+    ) -> tuple[StoredSecrets | None, list[Reason]]:
+        """Store the Secrets and read them back. Return the manifest's entry, if any, and the warnings.
+
+        :param step_logs: of ``build_steps``. If both steps have succeeded, no Job is needed.
+        :raises Refused: the repository is damaged.
+        """
+        problems, stored = list(self.problems), None
+        try:
+            if self.names:
+                stored = StoredSecrets(self._store(runner, ref, step_logs), tuple(sorted(self.names)))
+                runner.log(f"stored these Secrets in the repository: {', '.join(self.names.values())}")
+        except PcError as error:
+            if get_rule(error.reason).control_lost or error.reason == "data_damaged":
+                raise
+            problems.append(end_sentence(str(error)))
+        return stored, [
+            Reason("secrets_omitted", f"The backup lacks a Secret: {problem}") for problem in problems
+        ]
+
+    def _store(self, runner: JobRunner, ref: BackupRef, step_logs: t.Sequence[str]) -> str:
+        """Return the ID of the restic snapshot."""
+        task = self._build_storing_task(ref)
+        log = step_logs[0] if step_logs else runner.run_or_raise(task).log
+        summary = next(iter(mover_output.list_messages_of_type(log, "summary")), {})
+        if summary.get("total_files_processed") != len(task.extra_mounts):
+            names = " or ".join(self.names.values())
+            raise Refused("secrets_omitted", f"A key is missing in Secret {names}.")
+        snapshot_id = mover_output.validate_snapshot_id(summary.get("snapshot_id"))
+        if len(step_logs) < 2:
+            # Unchanged Secrets are not uploaded again, so they depend on the pack file of an earlier backup.
+            runner.run_or_raise(_build_reading_task(ref.object_name("reread"), snapshot_id))
+        return snapshot_id
+
+    def _build_storing_task(self, ref: BackupRef) -> jobs.DataMoverTask:
+        mounts = tuple(  # each file separately, because a Secret's folder contains symlinks
+            {"name": kind, "mountPath": f"{FOLDER}/{key}", "subPath": key, "readOnly": True}
+            for kind in self.names
+            for key in KEYS_BY_KIND[kind]
+        )
+        volumes = tuple(
+            {"name": kind, "secret": {"secretName": name, "optional": True}}
+            for kind, name in self.names.items()
+        )
+        args = ("backup", "--host", ref.name, "--tag", ",".join(build_tags(ref, DATA_TAG)), "--force", FOLDER)
+        task = jobs.build_restic_task(ref.object_name("secrets"), *args)
+        return task._replace(extra_mounts=mounts, extra_volumes=volumes)
+
+
+def find_secrets(kube: Kube, tls_secret: str, statefulset: Object, profile: Profile) -> SecretsToStore:
+    """Return the Secrets that a backup should have.
 
     :param tls_secret: the name of the broker's TLS Secret; empty if there is none.
-    :raises Refused: the repository is damaged.
     """
     wanted = {
         ADMIN: admin_credentials.get_referenced_secret_name(profile, statefulset["spec"]["template"]),
         TLS: tls_secret,
     }
-    names, problems, stored = {}, [], None
-    try:
-        for kind, name in wanted.items():
-            if name and runner.kube.exists("Secret", name, ref.namespace):
+    names, problems = {}, []
+    for kind, name in wanted.items():
+        try:
+            if name and kube.exists("Secret", name, statefulset["metadata"]["namespace"]):
                 names[kind] = name
             elif name:
                 problems.append(f"Secret {name} does not exist.")
-        if names:
-            stored = StoredSecrets(_store(runner, ref, names), tuple(sorted(names)))
-            runner.log(f"stored these Secrets in the repository: {', '.join(names.values())}")
-    except PcError as error:
-        if get_rule(error.reason).control_lost or error.reason == "data_damaged":
-            raise
-        problems.append(end_sentence(str(error)))
-    return stored, [
-        Reason("secrets_omitted", f"The backup lacks a Secret: {problem}") for problem in problems
-    ]
-
-
-def _store(runner: JobRunner, ref: BackupRef, names: t.Mapping[str, str]) -> str:
-    """Store the Secrets with these names, by kind, and return the ID of the restic snapshot."""
-    mounts = tuple(  # each file separately, because a Secret's folder contains symlinks
-        {"name": kind, "mountPath": f"{FOLDER}/{key}", "subPath": key, "readOnly": True}
-        for kind in names
-        for key in KEYS_BY_KIND[kind]
-    )
-    volumes = tuple(
-        {"name": kind, "secret": {"secretName": name, "optional": True}} for kind, name in names.items()
-    )
-    args = ("backup", "--host", ref.name, "--tag", ",".join(build_tags(ref, DATA_TAG)), "--force", FOLDER)
-    task = jobs.build_restic_task(ref.object_name("secrets"), *args)
-    log = runner.run_or_raise(task._replace(extra_mounts=mounts, extra_volumes=volumes)).log
-    summary = next(iter(mover_output.list_messages_of_type(log, "summary")), {})
-    if summary.get("total_files_processed") != len(mounts):
-        raise Refused("secrets_omitted", f"A key is missing in Secret {' or '.join(names.values())}.")
-    snapshot_id = mover_output.validate_snapshot_id(summary.get("snapshot_id"))
-    # Unchanged Secrets are not uploaded again, so they depend on the pack file of an earlier backup.
-    runner.run_or_raise(_build_reading_task(ref.object_name("reread"), snapshot_id))
-    return snapshot_id
+        except PcError as error:
+            if get_rule(error.reason).control_lost:
+                raise
+            problems.append(end_sentence(str(error)))
+    return SecretsToStore(names, tuple(problems))
 
 
 def list_stored_kinds(manifest: Manifest) -> list[str]:
@@ -140,9 +175,9 @@ def read_secrets(
     return found
 
 
-def _build_reading_task(job_name: str, snapshot_id: str) -> jobs.DataMoverTask:
+def _build_reading_task(job_name: str, snapshot_id: str, *filters: str) -> jobs.DataMoverTask:
     included = (f"--include=/{key}" for keys in KEYS_BY_KIND.values() for key in keys)
-    args = ("restore", "--no-lock", f"{snapshot_id}:{FOLDER}", "--target", FOLDER, *included)
+    args = ("restore", "--no-lock", *filters, f"{snapshot_id}:{FOLDER}", "--target", FOLDER, *included)
     return jobs.build_restic_task(job_name, *args)._replace(
         extra_mounts=({"name": "secrets", "mountPath": FOLDER},),
         extra_volumes=(

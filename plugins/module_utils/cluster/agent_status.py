@@ -17,7 +17,7 @@ from ..k8s.objects import get_true_condition_types
 from ..server import missing_records
 from ..server.broker_volume import SYNC_STALLED, VOLUME_DELETED, VOLUME_FULL
 from ..server.command import has_agent
-from ..server.duties import RECORD_GUARD
+from ..server.duties import LOST_WRITES, MEMBER_SYNC, RECORD_GUARD
 from .content import explain_damaged_groups
 from .model import Reason
 
@@ -49,8 +49,8 @@ def check_agent(kube: Kube, ordinal: int | None, pod: Object) -> list[Reason]:
     if not (is_running and any(map(has_agent, pod["spec"]["containers"]))):
         return []
     namespace, name = key = metadata["namespace"], metadata["name"]
-    if ordinal is None:  # the broker's NetworkPolicy does not admit the API server's proxy
-        kube.pod_router.routes.needs_port_forward.setdefault(key, True)
+    if ordinal is None:
+        _use_port_forward(kube, namespace, name)
     try:
         body = _read_status(kube, namespace, name)
     except (Forbidden, Unreachable) as error:
@@ -62,13 +62,29 @@ def check_agent(kube: Kube, ordinal: int | None, pod: Object) -> list[Reason]:
     return parse_status_reply(name, ordinal, body)
 
 
+def is_syncing_volume(kube: Kube, namespace: str, pod_name: str, is_broker: bool) -> bool:
+    """Return whether the pod's agent reports that it keeps its volume synced; False without a reply."""
+    if is_broker:
+        _use_port_forward(kube, namespace, pod_name)
+    duties = _read_duties_once(kube, namespace, pod_name)
+    return any(duty in duties and not duties[duty] for duty in (LOST_WRITES, MEMBER_SYNC))
+
+
 def read_damaged_groups(kube: Kube, namespace: str, pod_name: str) -> tuple[str, ...]:
     """Return the raft groups in which a member's agent reports missing records; none without a reply."""
-    try:
-        duties = _parse_duties(_read_status(kube, namespace, pod_name, retry=False))
-    except (Forbidden, Unreachable):
-        return ()
-    return missing_records.parse_problem(str((duties or {}).get(RECORD_GUARD)))
+    return missing_records.parse_problem(str(_read_duties_once(kube, namespace, pod_name).get(RECORD_GUARD)))
+
+
+def _use_port_forward(kube: Kube, namespace: str, pod_name: str) -> None:
+    """Skip the API server's proxy, which the broker's NetworkPolicy does not admit."""
+    kube.pod_router.routes.needs_port_forward.setdefault((namespace, pod_name), True)
+
+
+def _read_duties_once(kube: Kube, namespace: str, pod_name: str) -> Object:
+    """Return each duty's problem; empty without a reply."""
+    with contextlib.suppress(Forbidden, Unreachable):
+        return _parse_duties(_read_status(kube, namespace, pod_name, retry=False)) or {}
+    return {}
 
 
 def _read_status(kube: Kube, namespace: str, pod_name: str, retry: bool = True) -> bytes:

@@ -9,7 +9,7 @@ import re
 from ..base.aliases import Object
 from ..base.redact import format_safe_excerpt, sanitize_line
 from ..k8s.objects import get_container_status
-from ..k8s.pod_diagnosis import OOM_KILLED, START_FAILURE_REASONS
+from ..k8s.pod_diagnosis import OOM_KILLED, START_FAILURE_REASONS, describe_exit_code
 from . import planned_restart
 from .broker_names import CONTAINER
 
@@ -31,10 +31,15 @@ def explain_exit(pod: Object, container: str = CONTAINER) -> str:
         return f"the server exceeded its memory limit ({OOM_KILLED})"
     if ended.get("reason") in START_FAILURE_REASONS:
         return f"the container could not start: {format_safe_excerpt(ended.get('message', ''))}"
-    lines = map(sanitize_line, (ended.get("message") or "").splitlines())
+    return f"the server {explain_exit_by_log(ended.get('exitCode'), ended.get('message') or '')}"
+
+
+def explain_exit_by_log(exit_code: int | None, log_tail: str) -> str:
+    """Return the predicate of a sentence that gives a server's exit code, and quotes its last error."""
+    lines = map(sanitize_line, log_tail.splitlines())
     log = "\n".join(line for line in lines if _HARMLESS_MODULE not in line)
     parts = _PANIC.findall(log)[:1] or _ERROR_LINE.findall(log)[-2:]
     error = format_safe_excerpt(" ".join(parts))
     # The server does not flush its log before it exits, so a busy node can lose the error.
     report = f'reported "{error}"' if error else "logged no error"
-    return f"the server exited with code {ended.get('exitCode')} and {report}"
+    return f"{describe_exit_code(exit_code)} and {report}"

@@ -70,7 +70,7 @@ class JobResult(t.NamedTuple):
     duration_seconds: float
     kill_reason: str = ""  # why Kubernetes killed the program; empty if it exited by itself
     program: str = ""  # the program that ran last, which the fields above describe
-    first_step_log: str = ""  # of a task with a first step; empty unless both steps have succeeded
+    earlier_logs: tuple[str, ...] = ()  # of the steps before that program, which have all succeeded
 
 
 class JobStatus(t.NamedTuple):
@@ -111,13 +111,11 @@ class JobRunner:
         self,
         task: DataMoverTask,
         format_progress: t.Callable[[str], str] = lambda log: "",
-        timeout_seconds: float = 0,
         use_pod: t.Callable[[str], None] = lambda pod_name: None,
     ) -> JobResult:
         """Run a task and return its result, whether it succeeded or failed.
 
         :param format_progress: builds a progress line from the log tail. The line is logged when it changes.
-        :param timeout_seconds: a stall timeout shorter than the waiter's; 0 uses the waiter's.
         :param use_pod: called with the pod's name after a success, while the task's companion still runs.
         :raises TimedOut: the task made no progress for too long.
         :raises Refused: the pod cannot run, or the repository is unavailable.
@@ -125,27 +123,24 @@ class JobRunner:
         started_at = time.monotonic()
         job = self._create_or_adopt_job(task)
         try:
-            final_status = self._wait_for_job_end(
-                task,
-                format_progress,
-                min(timeout_seconds or self.waiter.timeout_seconds, self.waiter.timeout_seconds),
-            )
+            final_status = self._wait_for_job_end(task, format_progress)
             if final_status.exit_code == 0:
                 use_pod(final_status.pod_name)
             if final_status.kill_reason.startswith(START_FAILURE_REASONS):
                 raise _build_stuck_pod_error(task, final_status.kill_reason)
             pod_name, exit_code = final_status.pod_name, final_status.exit_code
-            steps = task.steps if exit_code == 0 else (final_status.step,)
-            logs = self.waiter.retry(lambda: [self._read_pod_log(pod_name, step.program) for step in steps])
+            steps = task.steps[: task.steps.index(final_status.step) + 1]
+            logs = self.waiter.retry(lambda: [self._read_pod_log(pod_name, step.container) for step in steps])
             kill_reason = final_status.kill_reason
-            if exit_code == 0 and any(self._is_log_lost(task, pod_name, log) for log in logs):
+            results = logs if exit_code == 0 else logs[:-1] if final_status.step.is_optional else []
+            if any(self._is_log_lost(task, pod_name, log) for log in results):
                 exit_code, kill_reason = None, LOG_LOST_REASON
         finally:
             with contextlib.suppress(PcError), cleaning_up():
                 self.kube.delete({**job, "kind": "Job"})
 
         seconds = time.monotonic() - started_at
-        return JobResult(exit_code, logs[-1], seconds, kill_reason, steps[-1].program, "".join(logs[:-1]))
+        return JobResult(exit_code, logs[-1], seconds, kill_reason, steps[-1].program, tuple(logs[:-1]))
 
     def run_or_raise(
         self,
@@ -153,7 +148,7 @@ class JobRunner:
         format_progress: t.Callable[[str], str] = lambda log: "",
         use_pod: t.Callable[[str], None] = lambda pod_name: None,
     ) -> JobResult:
-        """Run a task and return its result, requiring exit code 0.
+        """Run a task and return its result, requiring exit code 0 of each step that is not optional.
 
         :raises Refused: the program failed or was killed.
         """
@@ -161,7 +156,8 @@ class JobRunner:
         if result.kill_reason == LOG_LOST_REASON:  # Kubernetes does not repeat a pod that has succeeded
             self.delete_job_and_wait(task.name)
             result = self.run(task, format_progress, use_pod=use_pod)
-        if result.exit_code != 0:
+        has_failed = result.exit_code != 0 and not task.steps[len(result.earlier_logs)].is_optional
+        if has_failed or result.kill_reason == LOG_LOST_REASON:
             failure = mover_output.classify_failure(result.program, result.exit_code, result.log)
             if result.kill_reason:
                 text = end_sentence(
@@ -171,22 +167,28 @@ class JobRunner:
             raise self.build_job_failure_error(failure.code, f"Job {task.name} failed: {failure.message}")
         return result
 
-    def run_both_or_raise(
-        self, first: DataMoverTask, second: DataMoverTask, format_progress: t.Callable[[str], str]
-    ) -> JobResult:
-        """Run two tasks on one PVC in one pod, so that the volume is attached and mounted only once.
+    def run_steps_or_raise(
+        self, tasks: t.Sequence[DataMoverTask], format_progress: t.Callable[[str], str] = lambda log: ""
+    ) -> list[str]:
+        """Run tasks in order in one pod, so that their volumes are attached and mounted only once.
 
-        A service mesh can leave init containers without a network. In that case each task gets a pod.
+        Return the log of each task that has succeeded. Optional tasks come last, and may have no log.
+
+        A service mesh can leave init containers without a network. In that case each task that is not
+        optional gets a pod.
 
         :raises Refused: a program failed or was killed.
         """
+        combined = jobs.combine_steps(tasks)
         with contextlib.suppress(_SidecarInjected):
-            return self.run_or_raise(second._replace(first_step=first), format_progress)
-        results = []
-        for task in (first, second):
-            self.delete_job_and_wait(task.name)
-            results.append(self.run_or_raise(task, format_progress))
-        return results[1]._replace(first_step_log=results[0].log)
+            result = self.run_or_raise(combined, format_progress)
+            return [*result.earlier_logs, *([result.log] if result.exit_code == 0 else [])]
+        logs = []
+        for task in (task for task in tasks if not task.is_optional):
+            self.delete_job_and_wait(combined.name)
+            alone = task._replace(name=combined.name, node=combined.node, affinity=combined.affinity)
+            logs.append(self.run_or_raise(alone, format_progress).log)
+        return logs
 
     @contextlib.contextmanager
     def run_in_background(
@@ -292,14 +294,8 @@ class JobRunner:
         return ObjectList(owned_pods, labelled_pods.resource_version)
 
     @wait_scope()
-    def _wait_for_job_end(
-        self, task: DataMoverTask, format_progress: t.Callable[[str], str], running_timeout_seconds: float
-    ) -> JobStatus:
-        """Follow the Job until it ends, and return its final status.
-
-        :param running_timeout_seconds: the stall timeout for a running pod. A pod that has not started yet
-            gets the waiter's timeout.
-        """
+    def _wait_for_job_end(self, task: DataMoverTask, format_progress: t.Callable[[str], str]) -> JobStatus:
+        """Follow the Job until it ends or an optional step stalls, and return its final status."""
         last_progress_at = probed_at = time.monotonic()
         last_logged_key = ""
         known_states: set[str] = set()  # returning to an earlier state is not progress
@@ -322,7 +318,7 @@ class JobRunner:
                 if status.is_running
                 else status.stuck_reason.partition(":")[0]
             )
-            current_state = f"{min(len(pod_names), BACKOFF_LIMIT)} {status.step.program} {fingerprint}"
+            current_state = f"{min(len(pod_names), BACKOFF_LIMIT)} {status.step.container} {fingerprint}"
             if current_state not in known_states:
                 known_states.add(current_state)
                 last_progress_at = time.monotonic()
@@ -344,35 +340,38 @@ class JobRunner:
                 self.log(f"Job {task.name}: {text}")
 
             stalled_seconds = time.monotonic() - last_progress_at
-            self._raise_if_waiting_is_useless(task, status, stalled_seconds, running_timeout_seconds)
+            if self._is_waiting_useless(task, status, stalled_seconds):
+                return self._end_stalled_job(status, stalled_seconds)
             is_probe_due = min(stalled_seconds, time.monotonic() - probed_at) > URGENT_STALL_SECONDS
             if self.is_urgent and is_probe_due and status.is_running and status.step.needs_repository:
                 self._raise_if_repository_is_down(task.name)
                 probed_at = time.monotonic()
             self.kube.wait_for_change("Pod", self.mover.namespace, status.resource_version, POLL_SECONDS)
 
-    def _raise_if_waiting_is_useless(
-        self, task: DataMoverTask, status: JobStatus, stalled_seconds: float, running_timeout_seconds: float
-    ) -> None:
+    def _end_stalled_job(self, status: JobStatus, stalled_seconds: float) -> JobStatus:
+        """Return the status if only an optional step has stalled, and otherwise raise."""
+        if not status.step.is_optional:
+            raise self._build_stall_error(status.step, status, stalled_seconds)
+        return status
+
+    def _is_waiting_useless(self, task: DataMoverTask, status: JobStatus, stalled_seconds: float) -> bool:
         if not status.is_running and stalled_seconds > UNBOUND_PVC_SECONDS:
             self._raise_if_pvc_cannot_bind(task)
-        error = mover_output.find_error_being_retried(status.log_tail)
+        step, error = status.step, mover_output.find_error_being_retried(status.log_tail)
         cannot_succeed = error is not None and (
-            stalled_seconds > task.retry_seconds or (not task.pvc and get_rule(error.code).never_retry)
+            stalled_seconds > step.retry_seconds or (not step.pvc and get_rule(error.code).never_retry)
         )
-        if cannot_succeed or stalled_seconds > self._choose_stall_timeout(
-            task, status, running_timeout_seconds
-        ):
-            raise self._build_stall_error(status.step, status, stalled_seconds)
+        return cannot_succeed or stalled_seconds > self._choose_stall_timeout(task, status)
 
     def _raise_if_pvc_cannot_bind(self, task: DataMoverTask) -> None:
         """Raise Refused if the task's PVC or the repository's PVC is Pending, and waiting does not help."""
         repository = (
             self.mover.parse_pvc_repository() if any(s.needs_repository for s in task.steps) else None
         )
-        for name in filter(None, (repository[0] if repository else "", task.pvc)):
+        own_pvcs = dict.fromkeys(step.pvc for step in task.steps)
+        for name in filter(None, (repository[0] if repository else "", *own_pvcs)):
             events = self._list_events_of_unbound_pvc(name) or []
-            if cause := explain_unbindable_pvc(events, has_known_provisioner=name == task.pvc):
+            if cause := explain_unbindable_pvc(events, has_known_provisioner=name in own_pvcs):
                 raise _build_stuck_pod_error(task, f"PVC {name} stays Pending: {cause}")
 
     def _raise_if_repository_is_down(self, job_name: str) -> None:
@@ -396,12 +395,10 @@ class JobRunner:
                 text = f"The repository stopped working during Job {job_name}, so the copy was ended. {error}"
                 raise Refused(error.reason, text, error.hint) from error
 
-    def _choose_stall_timeout(
-        self, task: DataMoverTask, status: JobStatus, running_timeout_seconds: float
-    ) -> float:
+    def _choose_stall_timeout(self, task: DataMoverTask, status: JobStatus) -> float:
         """Return how many seconds the Job may stay in its current state."""
         if status.is_running:
-            return running_timeout_seconds
+            return min(self.waiter.timeout_seconds, status.step.stall_seconds)
         # A task with a node reads a volume that is attached and mounted there already.
         if task.node and MOUNT_REJECTED_PATTERN.search(status.stuck_reason):
             return min(self.waiter.timeout_seconds, SECOND_MOUNT_SECONDS)
@@ -422,19 +419,20 @@ class JobRunner:
         pod = max(pods.items, key=lambda item: item["metadata"]["creationTimestamp"], default={})
         pod_name = pod.get("metadata", {}).get("name", "")
         phase = pod.get("status", {}).get("phase")
-        step = next((step for step in task.steps if get_exit_code(pod, step.program) != 0), task)
-        if step is not task and step.program == "restic" and pod and len(pod["spec"]["containers"]) > 1:
+        step = next((step for step in task.steps if get_exit_code(pod, step.container) != 0), task)
+        needs_network_early = any(each.program == "restic" for each in task.earlier_steps)
+        if needs_network_early and step is not task and pod and len(pod["spec"]["containers"]) > 1:
             raise _SidecarInjected
-        container_state = get_container_status(pod, step.program).get("state", {})
+        container_state = get_container_status(pod, step.container).get("state", {})
         if phase == "Pending" and container_state.keys() & {"running", "terminated"}:
             phase = "Running"  # a pod is still Pending while its init container runs
         log_tail = (
-            self._read_pod_log(pod_name, step.program, LOG_TAIL_LINES)
+            self._read_pod_log(pod_name, step.container, LOG_TAIL_LINES)
             if phase in ("Running", "Failed")
             else ""
         )
-        exit_code = get_exit_code(pod, step.program)
-        kill_reason = describe_abnormal_termination(pod, step.program)
+        exit_code = get_exit_code(pod, step.container)
+        kill_reason = describe_abnormal_termination(pod, step.container)
         # restic may exit with 1 on SIGTERM, and its log may already be gone.
         is_deleted = exit_code == 1 and names.is_terminating(pod)
         if is_deleted:
@@ -461,7 +459,7 @@ class JobRunner:
         stuck_reason = "" if pod else self._explain_missing_pod(job)
         if phase == "Pending":
             events = list_object_events(self.kube, self.mover.namespace, pod["metadata"]["uid"])
-            stuck_reason = explain_pending_pod(pod, task.program, events)
+            stuck_reason = explain_pending_pod(pod, task.container, events)
         is_running = phase == "Running" and not has_exited
         lingering_pod = None
         if has_exited and phase == "Running" and not names.is_terminating(pod):
@@ -545,11 +543,11 @@ class JobRunner:
         pods = self.waiter.retry(lambda: self._list_job_pods(task.name))
         return all(names.is_terminating(pod) for pod in pods.items if pod["metadata"]["name"] == pod_name)
 
-    def _read_pod_log(self, pod_name: str, program: str, tail_lines: int = 0) -> str:
+    def _read_pod_log(self, pod_name: str, container: str, tail_lines: int = 0) -> str:
         if not pod_name:
             return ""
         try:
-            return self.kube.read_pod_log(self.mover.namespace, pod_name, program, tail_lines)
+            return self.kube.read_pod_log(self.mover.namespace, pod_name, container, tail_lines)
         except (Unauthorized, Unreachable):
             raise
         except PcError:

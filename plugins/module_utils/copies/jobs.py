@@ -8,6 +8,7 @@ their credentials from a Secret, as environment variables and files, so a Job ma
 
 from __future__ import annotations
 
+import math
 import re
 import typing as t
 from dataclasses import dataclass, field
@@ -100,14 +101,43 @@ class DataMoverTask(t.NamedTuple):
     deadline_seconds: int = DAY_SECONDS  # the Job's activeDeadlineSeconds
     fatal_exit_codes: tuple[int, ...] = FATAL_EXIT_CODES
     retry_seconds: int = DAY_SECONDS  # how long restic may retry an error without progress
-    # A task of the other program on the same PVC. It runs first, in an init container of this task's pod.
-    first_step: DataMoverTask | None = None
+    stall_seconds: float = math.inf  # how long the program may log no progress, if less than the step timeout
     password_key: str = ""  # the key of the backup Secret that restic uses in place of RESTIC_PASSWORD
+    is_optional: bool = False  # as one of a pod's last steps, it may fail without failing the earlier ones
+    # The remaining fields are set by ``combine_steps``.
+    earlier_steps: tuple[DataMoverTask, ...] = ()  # they run first, in init containers of this task's pod
+    name_suffix: str = ""  # of the container and its cache, if an earlier step runs the same program
+    pvc_volume: str = "data"  # the name of the pod's volume for ``pvc``
 
     @property
     def steps(self) -> tuple[DataMoverTask, ...]:
         """Return the tasks of the pod's containers, in the order in which they run."""
-        return (self.first_step, self) if self.first_step else (self,)
+        return (*self.earlier_steps, self)
+
+    @property
+    def container(self) -> str:
+        """Return the name of the task's container."""
+        return self.program + self.name_suffix
+
+
+def combine_steps(tasks: t.Sequence[DataMoverTask]) -> DataMoverTask:
+    """Return a task whose pod runs these tasks in order. The first one names and places the pod.
+
+    Each restic gets an empty cache, so that it reads from the repository what an earlier step has stored.
+    """
+    pvcs = list(dict.fromkeys(task.pvc for task in tasks if task.pvc))
+    steps = []
+    for index, task in enumerate(tasks):
+        repeats = sum(earlier.program == task.program for earlier in tasks[:index])
+        volume = "data" + _format_suffix(pvcs.index(task.pvc) if task.pvc else 0)
+        steps.append(
+            task._replace(name=tasks[0].name, name_suffix=_format_suffix(repeats), pvc_volume=volume)
+        )
+    return steps[-1]._replace(earlier_steps=tuple(steps[:-1]), node=tasks[0].node, affinity=tasks[0].affinity)
+
+
+def _format_suffix(index: int) -> str:
+    return f"-{index + 1}" if index else ""
 
 
 # The pattern is broad because a password may contain a slash, and a token has no user name before it.
@@ -177,8 +207,8 @@ def build_job(mover: DataMoverConfig, task: DataMoverTask) -> Object:
         "containers": [_build_container(mover, task)],
         "volumes": list(volumes.values()),
     }
-    if task.first_step:
-        pod_spec["initContainers"] = [_build_container(mover, task.first_step)]
+    if task.earlier_steps:
+        pod_spec["initContainers"] = [_build_container(mover, step) for step in task.earlier_steps]
     if task.node:
         pod_spec["nodeName"] = task.node
     if task.affinity:
@@ -196,7 +226,7 @@ def build_job(mover: DataMoverConfig, task: DataMoverTask) -> Object:
         if mover.repository.startswith("azure:"):
             pod_metadata["labels"] = {**labels, **AZURE_WORKLOAD_IDENTITY_LABELS}
     spec = {
-        "activeDeadlineSeconds": task.deadline_seconds,
+        "activeDeadlineSeconds": max(step.deadline_seconds for step in task.steps),
         "ttlSecondsAfterFinished": DAY_SECONDS,
         "backoffLimit": BACKOFF_LIMIT,
         "podFailurePolicy": {"rules": [IGNORE_EVICTION_RULE, *map(_build_fatal_exit_code_rule, task.steps)]},
@@ -231,7 +261,7 @@ def is_equivalent_job(existing: Object, desired: Object) -> bool:
     )
 
 
-def _read_task_settings(pod_spec: Object, container_kind: str, program: str) -> tuple[object, ...]:
+def _read_task_settings(pod_spec: Object, container_kind: str, name: str) -> tuple[object, ...]:
     volumes = [
         volume["persistentVolumeClaim"]
         for volume in pod_spec.get("volumes") or ()
@@ -239,7 +269,7 @@ def _read_task_settings(pod_spec: Object, container_kind: str, program: str) -> 
     ]
     pvc_names = {volume["claimName"] for volume in volumes}
 
-    matches = [candidate for candidate in pod_spec.get(container_kind) or () if candidate["name"] == program]
+    matches = [candidate for candidate in pod_spec.get(container_kind) or () if candidate["name"] == name]
     container: Object = matches[0] if matches else {}
     repository = [each for each in container.get("env") or () if each["name"] == "RESTIC_REPOSITORY"]
     return container.get("image"), container.get("args"), pvc_names, repository, container.get("envFrom")
@@ -253,7 +283,7 @@ def _build_fatal_exit_code_rule(task: DataMoverTask) -> Object:
     return {
         "action": "FailJob",
         "onExitCodes": {
-            "containerName": task.program,
+            "containerName": task.container,
             "operator": "In",
             # restic also exits with 1 when its pod is deleted. Only the runner can tell the two cases apart.
             "values": sorted(set(task.fatal_exit_codes) - {1}),
@@ -286,7 +316,7 @@ def _build_container(mover: DataMoverConfig, task: DataMoverTask) -> Object:
         variables.append({"name": "RESTIC_PASSWORD", "valueFrom": source})
 
     return {
-        "name": task.program,
+        "name": task.container,
         "image": mover.images[task.program],
         "imagePullPolicy": "IfNotPresent",
         "args": list(task.args),
@@ -299,9 +329,9 @@ def _build_container(mover: DataMoverConfig, task: DataMoverTask) -> Object:
 
 
 def _build_volume_mounts(mover: DataMoverConfig, task: DataMoverTask) -> list[Object]:
-    mounts: list[Object] = [{"name": "tmp", "mountPath": "/tmp"}, *task.extra_mounts]
+    mounts: list[Object] = [{"name": f"tmp{task.name_suffix}", "mountPath": "/tmp"}, *task.extra_mounts]
     if task.pvc:
-        mounts.append({"name": "data", "mountPath": DATA_MOUNT, "readOnly": not task.is_writable})
+        mounts.append({"name": task.pvc_volume, "mountPath": DATA_MOUNT, "readOnly": not task.is_writable})
     if task.source_pvc:
         mounts.append({"name": "source", "mountPath": SOURCE_MOUNT, "readOnly": True})
 
@@ -329,7 +359,7 @@ def to_configmap_key(path: str) -> str:
 
 def _build_volumes(mover: DataMoverConfig, task: DataMoverTask) -> list[Object]:
     volumes: list[Object] = [
-        {"name": "tmp", "emptyDir": {"sizeLimit": CACHE_SIZE_LIMIT}},
+        {"name": f"tmp{task.name_suffix}", "emptyDir": {"sizeLimit": CACHE_SIZE_LIMIT}},
         *task.extra_volumes,
     ]
     if task.pvc:
@@ -337,7 +367,7 @@ def _build_volumes(mover: DataMoverConfig, task: DataMoverTask) -> list[Object]:
         # A writable volume's files would get this pod's group and SELinux label, locking the member out.
         if task.node:
             data_volume["readOnly"] = True
-        volumes.append({"name": "data", "persistentVolumeClaim": data_volume})
+        volumes.append({"name": task.pvc_volume, "persistentVolumeClaim": data_volume})
     if task.source_pvc:
         source_volume = {"claimName": task.source_pvc, "readOnly": True}
         volumes.append({"name": "source", "persistentVolumeClaim": source_volume})
@@ -457,16 +487,19 @@ def build_backup_task(
     )
 
 
-def build_restore_task(name: str, snapshot_id: str, pvc_name: str) -> DataMoverTask:
+def build_restore_task(name: str, snapshot_id: str, pvc_name: str, *filters: str) -> DataMoverTask:
     """Return a task that restores one specific restic snapshot to an empty PVC.
 
     restic does not verify the files, because the caller hashes every file afterwards. For the same
     reason the task needs no lock, so the lock of a dead pod cannot block a restore.
+
+    :param filters: restic's options that select the snapshot, if its ID is ``latest``.
     """
     return build_restic_task(
         name,
         "restore",
         "--no-lock",
+        *filters,
         f"{snapshot_id}:{DATA_MOUNT}",
         "--target",
         DATA_MOUNT,

@@ -12,6 +12,7 @@ from ..base.errors import Refused
 from ..base.reasons import get_rule
 from ..base.redact import format_safe_excerpt
 from ..base.untrusted import parse_json, parse_non_negative_int
+from ..k8s.pod_diagnosis import describe_exit_code, is_crash
 from ..records.volumes import HashedFile
 from .jobs import BACKOFF_LIMIT, DATA_MOUNT
 
@@ -80,6 +81,9 @@ RESTIC_ERROR_PATTERNS = tuple(
 # Lines that report a retry. They do not count as progress.
 RETRY_LINE_PATTERN = re.compile(r"returned error, retrying after|^Load\(.*\) failed:|^Save\(.*\) failed:")
 _DELETION_ERROR_PATTERNS = (re.compile(r"^Remove\(.*\) failed:"), re.compile(r"^unable to remove "))
+# Go prints the cause of a crash before the stack traces.
+_GO_CRASH_PATTERN = re.compile(r"^(panic|fatal error|SIG[A-Z]+): .*", re.MULTILINE)
+_DELETION_SUMMARY_TEXTS = ("failed to remove ", "unable to remove ")
 _RCLONE_ERROR_PATTERN = re.compile(r"^\S+ \S+ ERROR\s*: ")  # follows the date and time
 _ERROR_SUMMARY_PATTERN = re.compile(
     r"There were \d+ errors?|at least one source file could not be read|^Fatal: unable to save snapshot: no"
@@ -99,6 +103,11 @@ def classify_failure(program: str, exit_code: int | None, log: str) -> MoverFail
         return MoverFailure(
             "mover_killed", f"The {program} pod was killed {BACKOFF_LIMIT} times. Last output: {last_message}"
         )
+    crash = _GO_CRASH_PATTERN.search(log)
+    if crash or is_crash(exit_code):
+        ending = describe_exit_code(exit_code) if is_crash(exit_code) else f"crashed (exit code {exit_code})"
+        cause = format_safe_excerpt(crash[0]) if crash else last_message
+        return MoverFailure("mover_failed", f"{program} {ending}: {cause}")
     code, message = "", last_message
     if program == "restic":
         # restic continues after an error, so its last message may only be a consequence. For example, it
@@ -108,6 +117,8 @@ def classify_failure(program: str, exit_code: int | None, log: str) -> MoverFail
         code = _match_reason_code(message)
         if code != "data_damaged":  # a backup with a damaged parent snapshot exits with 3
             code = REASON_BY_EXIT_CODE.get(exit_code, code)
+        if last_message.startswith(_DELETION_SUMMARY_TEXTS):  # an earlier line has the storage's own error
+            message = find_deletion_error(log) or message
     return MoverFailure(code or "mover_failed", f"{program} exited with code {exit_code}: {message}")
 
 

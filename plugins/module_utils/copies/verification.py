@@ -12,7 +12,6 @@ from dataclasses import dataclass
 
 from ..base.aliases import Log, Object
 from ..base.errors import InvalidObject, PcError, Refused, end_sentence
-from ..base.redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
 from ..base.run_guard import cleaning_up, raise_if_run_must_stop, sleep
 from ..base.wait import Waiter, describe_wait, wait_scope
 from ..cluster import names, views
@@ -20,14 +19,15 @@ from ..cluster.model import Member
 from ..cluster.names import COPY_OF_LABEL, POD_INDEX_LABEL, find_data_pvc_template
 from ..cluster.nodes import spread
 from ..cluster.observe import Observer
-from ..engine.helper_pods import poll_pods
+from ..cluster.server_exit import explain_exit_by_log
+from ..engine.helper_pods import StartTimeout, poll_pods
 from ..engine.pending_pods import choose_pending_timeout, explain_pending_pod
 from ..k8s.api_server_peers import add_current_sources, find_api_server_policy_peers
 from ..k8s.client import Kube, check_configmaps_and_secrets_exist
 from ..k8s.lookups import list_api_server_cidrs_if_allowed, list_object_events
 from ..k8s.namespace_limits import is_quota_error
 from ..k8s.objects import DISABLED_DNS_SETTINGS, get_exit_code
-from ..k8s.pod_diagnosis import describe_abnormal_termination
+from ..k8s.pod_diagnosis import describe_abnormal_termination, is_crash
 from ..k8s.pod_references import find_configmap_and_secret_references
 from ..records.volumes import HashedFile
 from ..render.pod_specs import disable_mesh_injection
@@ -37,7 +37,7 @@ from ..server.content import RecordLists
 from ..server.duties import LOG_HOLD, MEMBER_DUTIES
 from ..server.metrics import RaftGroupView
 from . import isolation, jobs, mover_output
-from .job_runner import JobResult, JobRunner
+from .job_runner import JobRunner
 
 T = t.TypeVar("T")
 # How a block-level copy fails if it is missing unsynced writes: its log ends early, or a file is empty.
@@ -107,43 +107,20 @@ def list_files_with_hashes(
     :raises Refused: a file could not be read, or the list is truncated.
     """
     task = jobs.build_file_hashing_task(job_name, pvc_name)._replace(affinity=affinity)
-    return _read_file_list(job_name, runner.run_or_raise(task).log, needs_hashes=True)
+    return read_file_list(job_name, runner.run_or_raise(task).log, needs_hashes=True)
 
 
 def list_files_in_use(runner: JobRunner, job_name: str, pvc_name: str, node: str) -> tuple[HashedFile, ...]:
     """Return the files of a running server with their sizes, but without hashes."""
     task = jobs.build_file_listing_task(job_name, pvc_name)._replace(node=node)
-    return _read_file_list(job_name, runner.run_or_raise(task).log, needs_hashes=False)
+    return read_file_list(job_name, runner.run_or_raise(task).log, needs_hashes=False)
 
 
-def list_files_and_run(
-    runner: JobRunner, task: jobs.DataMoverTask, format_progress: t.Callable[[str], str]
-) -> tuple[tuple[HashedFile, ...], JobResult]:
-    """List the files on a restic task's PVC, and run the task in the same pod. Return files and result.
+def read_file_list(job_name: str, log: str, needs_hashes: bool) -> tuple[HashedFile, ...]:
+    """Return the files in the log of a listing task.
 
-    The files of a running server get no hashes.
-
-    :raises Refused: the task failed, a file could not be read, or the list is truncated.
+    :raises Refused: a file could not be read, or the list is truncated.
     """
-    build_listing_task = jobs.build_file_listing_task if task.node else jobs.build_file_hashing_task
-    listing = build_listing_task(task.name, task.pvc)._replace(node=task.node)
-    result = runner.run_both_or_raise(listing, task, format_progress)
-    return _read_file_list(task.name, result.first_step_log, needs_hashes=not task.node), result
-
-
-def fill_and_hash_files(
-    runner: JobRunner, task: jobs.DataMoverTask, format_progress: t.Callable[[str], str]
-) -> tuple[HashedFile, ...]:
-    """Run a restic task that fills a PVC, hash the PVC's files in the same pod, and return them.
-
-    :raises Refused: the task failed, a file could not be read, or the list is truncated.
-    """
-    hashing = jobs.build_file_hashing_task(task.name, task.pvc)._replace(affinity=task.affinity)
-    result = runner.run_both_or_raise(task, hashing, format_progress)
-    return _read_file_list(task.name, result.log, needs_hashes=True)
-
-
-def _read_file_list(job_name: str, log: str, needs_hashes: bool) -> tuple[HashedFile, ...]:
     files = mover_output.parse_file_list(log, needs_hashes)
     if files is not None:
         return files
@@ -216,7 +193,12 @@ def move_to_background(pod: Object, affinity: Object) -> None:
 POLL_SECONDS = 0.5
 # How long to wait for capacity for the extra pod. A copy that cannot be verified is only a warning.
 MAX_PENDING_SECONDS = 120.0
+EXIT_LOG_LINES = 50  # a stack trace can follow the error
 QUOTA_WAIT_SECONDS = 20.0  # a ResourceQuota counts a deleted PVC or a finished pod a little longer
+
+
+class _ServerCrashed(Exception):
+    """A signal has ended the test server. That is no evidence of a bad copy."""
 
 
 class CopyContents(t.NamedTuple):
@@ -275,7 +257,7 @@ class VolumeCopyVerifier:
     ) -> CopyContents | str:
         """Start an isolated test server on a volume copy, and return what the server finds there.
 
-        If the server's pod cannot run, return a message that says why.
+        If the server's pod cannot run, or the server crashes twice, return a message that says why.
 
         :param groups: the cluster's raft groups, in the format of the backup manifest.
         :param session_cutoff: skip the sessions that expire by this Unix time. None reads no records.
@@ -297,6 +279,17 @@ class VolumeCopyVerifier:
             self.apply_network_policy()
         except InvalidObject as exc:  # an admission policy
             return f"Cannot apply the NetworkPolicy that isolates the verification pod: {exc}"
+        try:
+            return self._read_copy(pod_manifest, session_cutoff)
+        except _ServerCrashed:
+            self._wait_for_pod_deletion(pod_name)
+        try:
+            return self._read_copy(pod_manifest, session_cutoff)
+        except _ServerCrashed as crash:
+            return f"The test server crashed twice. In pod {pod_name}, it {crash}."
+
+    def _read_copy(self, pod_manifest: Object, session_cutoff: int | None) -> CopyContents | str:
+        kube, pod_name = self.observer.kube, pod_manifest["metadata"]["name"]
         pod = create_object_when_quota_allows(kube, pod_manifest, QUOTA_WAIT_SECONDS)
         try:
             raft_status = self._wait_for_raft_status(pod_name)
@@ -325,7 +318,7 @@ class VolumeCopyVerifier:
     def _wait_for_raft_status(self, pod_name: str) -> dict[str, RaftGroupView] | str:
         kube = self.observer.kube
         namespace = self.observer.namespace
-        started_at = time.monotonic()
+        start_timeout = StartTimeout(kube)
         last_error = "the pod has not started"
         attempts = self.waiter.poll(0)
         for found in poll_pods(
@@ -345,22 +338,18 @@ class VolumeCopyVerifier:
             # A killed pod is not evidence of a bad copy.
             if kill_reason := describe_abnormal_termination(pod, container_name):
                 return end_sentence(f"Kubernetes killed pod {pod_name}: {kill_reason}")
-            if view.phase in ("Failed", "Succeeded") or get_exit_code(pod, container_name) is not None:
-                log_tail = (
-                    format_safe_excerpt(
-                        kube.read_pod_log(namespace, pod_name, container_name, 5), MAX_LINE_LENGTH
-                    )
-                    or "(no output)"
-                )
-                text = (
-                    "The test server exited when it was started on the volume copy:"
-                    f" {log_tail[-MAX_EXCERPT_LENGTH:]}"
-                )
+            exit_code = get_exit_code(pod, container_name)
+            if view.phase in ("Failed", "Succeeded") or exit_code is not None:
+                log_tail = kube.read_pod_log(namespace, pod_name, container_name, EXIT_LOG_LINES)
+                ending = explain_exit_by_log(exit_code, log_tail)
+                if is_crash(exit_code):
+                    raise _ServerCrashed(ending)
+                text = f"The test server {ending} when it was started on the volume copy."
                 raise Refused("copy_does_not_open", text)
 
             stuck_reason = "" if view.container_running else explain_pending_pod(pod, container_name, [])
             max_pending_seconds = min(choose_pending_timeout(stuck_reason), MAX_PENDING_SECONDS)
-            if stuck_reason and time.monotonic() - started_at > max_pending_seconds:
+            if stuck_reason and start_timeout.has_expired(pod, max_pending_seconds):
                 break
             describe_wait(f"The test server in pod {pod_name} has not answered yet: {last_error}")
 

@@ -56,6 +56,22 @@ def format_container_termination(terminated: Object | None) -> str:
     return f"exit code {terminated.get('exitCode')}{reason_suffix} at {terminated.get('finishedAt', '?')}"
 
 
+# A container's exit code is 128 plus the number of the signal that has ended it.
+_CRASH_SIGNAL_BY_EXIT_CODE = {132: "SIGILL", 134: "SIGABRT", 135: "SIGBUS", 136: "SIGFPE", 139: "SIGSEGV"}
+
+
+def is_crash(exit_code: int | None) -> bool:
+    """Return whether a program was ended by a signal that its own fault has caused."""
+    return exit_code in _CRASH_SIGNAL_BY_EXIT_CODE
+
+
+def describe_exit_code(exit_code: int | None) -> str:
+    """Return the predicate of a sentence that says how a program has ended."""
+    if name := _CRASH_SIGNAL_BY_EXIT_CODE.get(exit_code or 0):
+        return f"crashed with signal {name} (exit code {exit_code})"
+    return f"exited with code {exit_code}"
+
+
 OOM_KILLED = "OOMKilled"
 # The image does not contain the binary, or the binary is built for another CPU architecture.
 START_FAILURE_REASONS = ("StartError", "ContainerCannotRun")

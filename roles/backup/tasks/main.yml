@@ -5,6 +5,7 @@
   block:
     - name: Copy the volumes, verify the copies, sign the manifest
       robustmq.placement_center.pc_backup:
+        open_storage: "{{ _backup_open_storage | default(false) }}"
         # make reference writes the remaining options of pc_backup.
         namespace: "{{ backup_namespace }}"
         name: "{{ backup_name }}"

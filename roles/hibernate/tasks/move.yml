@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Check that the last backup can start, while the broker still serves
+- name: Check that the last backup can start and that its repository opens, while the broker still serves
   ansible.builtin.include_role:
     name: robustmq.placement_center.backup
     rolespec_validate: false  # rejects omit before ansible-core 2.19; the role's first task checks the variables
@@ -15,6 +15,7 @@
     backup_list_kept: false
     backup_rotate_password: false
     backup_delete_kept: []
+    _backup_open_storage: true
   when: hibernate_planned.served and not ansible_check_mode
 
 - name: Stop the broker, and keep it stopped

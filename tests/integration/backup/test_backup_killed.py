@@ -58,12 +58,11 @@ SNAPSHOT_KILL_POINTS: tuple[tuple[str, Trigger], ...] = (
     ("the copy was opened", when_printed(Phrase.COPY_OPENED)),
 )
 RESTIC_KILL_POINTS: tuple[tuple[str, Trigger], ...] = (
-    ("the repository is checked", when_created("job", "-repo")),
+    ("the repository is checked", when_created("job", "-repo")),  # only before the first backup
     ("a snapshot is ready", when_printed(Phrase.SNAPSHOT_READY)),
     ("the files are being hashed", when_created("job", "-store")),
     ("restic uploads", when_job_runs("-store")),
     ("restic has uploaded", when_printed(Phrase.RESTIC_STORED)),
-    ("restic reads the files back", when_created("job", "-fill")),  # too short to be seen running
     ("all files are read back", when_printed(Phrase.RESTIC_READ_BACK)),
     ("the copy was opened", when_printed(Phrase.COPY_OPENED)),
     ("the manifest is stored", when_created("job", "-papers")),

@@ -9,7 +9,13 @@ import pytest
 from tests.integration.broker.conftest import members
 from tests.integration.broker.support import assert_messages_kept, deploy_with_messages, restore
 from tests.integration.support.background import Background
-from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.integration.support.cluster import kubectl
+from tests.integration.support.playbooks.backup_runs import (
+    RESTIC,
+    create_backup,
+    create_repository,
+    read_verified_manifest,
+)
 from tests.integration.support.services.mesh import inject_sidecars
 from tests.integration.support.services.s3 import S3
 
@@ -40,12 +46,32 @@ class PodRecorder(Background):
 
 def check_pods_keep_away_from_the_broker(members, pods):
     selector = members.get("statefulset", "broker")["spec"]["selector"]
-    specs = pods.list_specs("store", "fill", "open")
-    assert len(specs) == 6
+    specs = pods.list_specs("store", "open")
+    assert len(specs) == 4
     for spec in specs:
         (term,) = spec["affinity"]["podAntiAffinity"]["preferredDuringSchedulingIgnoredDuringExecution"]
         assert term["podAffinityTerm"] == {"labelSelector": selector, "topologyKey": "kubernetes.io/hostname"}
         assert spec["containers"][0]["resources"]["requests"]["cpu"] == "1m"
+
+
+@pytest.mark.core
+def test_backup_of_a_member_and_the_broker_starts_five_pods_and_reopens_a_lost_repository(members):
+    deploy_with_messages(members)
+    create_repository(members)
+    create_backup(members, **RESTIC)
+    with PodRecorder(members) as pods:
+        backup = create_backup(members, **RESTIC)
+    assert (backup["level"], backup["complete"]) == (2, True)
+    assert read_verified_manifest(members, backup["id"])["secrets"]["kinds"] == ["admin", "tls"]
+    counts = [len(pods.list_specs(f"{backup['id']}{part}")) for part in ("", "-store", "-open", "-papers")]
+    assert counts == [5, 2, 2, 1] and not pods.list_specs("find")
+    check_pods_keep_away_from_the_broker(members, pods)
+
+    assert len(create_backup(members, **RESTIC, pc_keep_last=1)["removed"]) == 2
+    kubectl("delete", "pvc", "repository", "-n", members.namespace)
+    create_repository(members)
+    backup = create_backup(members, **RESTIC)
+    assert backup["level"] == 2 and "snapshot_gone" in [each["code"] for each in backup["concerns"]]
 
 
 @pytest.mark.long
@@ -54,8 +80,8 @@ def test_restic_and_rclone_share_a_pod_for_each_volume_unless_a_service_mesh_inj
     with PodRecorder(members) as pods:
         backup = create_backup(members, **repository)
     assert (backup["level"], backup["complete"]) == (2, True)
-    assert pods.list_programs("store", "hash", "rehash") == [["rclone", "restic"]] * 2
-    assert pods.list_programs("fill") == [["restic", "rclone"]] * 2
+    steps = ["rclone", "restic", "restic-2", "rclone-2"]
+    assert pods.list_programs("store", "fill", "secrets") == [steps, [*steps, "restic-3", "restic-4"]]
     check_pods_keep_away_from_the_broker(members, pods)
 
     with PodRecorder(members) as pods:
@@ -65,5 +91,5 @@ def test_restic_and_rclone_share_a_pod_for_each_volume_unless_a_service_mesh_inj
 
     with inject_sidecars(members.namespace, allows_opt_out=True), PodRecorder(members) as pods:
         assert create_backup(members, **repository)["level"] == 2
-    alone = [set(programs) - {"mesh-proxy"} for programs in pods.list_programs("fill")]
-    assert (alone.count({"restic"}), alone.count({"rclone"})) == (2, 2)
+    alone = [set(programs) - {"mesh-proxy"} for programs in pods.list_programs("store")]
+    assert (alone.count({"restic"}), alone.count({"rclone"})) == (6, 4)

@@ -61,6 +61,8 @@ def test_move_under_load_loses_no_acknowledged_message_and_no_setting(move):
 def check_move_without_a_repository_stops_nothing(move):
     run = move.run(HIBERNATE, "-e", "pc_backup_repository= pc_backup_method=")
     assert run.failure()["reason"] == "repository_missing" and move.members.find("pod", POD), run.output
+    run = move.run(HIBERNATE, "-e", "pc_backup_secret=missing")
+    assert run.failure()["reason"] == "mover_stuck" and move.members.find("pod", POD), run.output
 
 
 def check_stopped_broker_starts_only_if_the_move_is_cancelled(move):

@@ -49,6 +49,7 @@ from .plan import BackupOptions
 from .revisions import SavedRevision, choose_saved_revision
 from .source_member import MissingRecordChecker, RaftMonitor
 from .steps import BackupRun, CopyContext, build_manifest, generate_backup_id
+from .storage_opener import StorageOpener
 
 MAX_CLOCK_SKEW_SECONDS = 60  # a larger difference from the cluster's clock causes a warning
 # The check of a copy skips the sessions that expire within this time, so that most backups need one cutoff.
@@ -61,7 +62,7 @@ class CreatedBackup(t.NamedTuple):
 
     manifest: Manifest
     broker_hint: str  # what to do if the broker's volume could not be copied
-    get_checked_backups: t.Callable[[], list[StoredBackup]]  # the earlier ones; raises the check's error
+    listed_ids: set[str] | None  # the copies that the repository had afterwards; None if that is unknown
 
 
 def create_backup(
@@ -100,7 +101,12 @@ def create_backup(
         if previous_manifest
         else {}
     )
-    captured = _prepare_storage_and_capture(ctx, backup_run, previous_bytes, is_key_new)
+    repository = backup_run.runner.mover.repository
+    is_in_use = any(
+        each.manifest.location.repository == repository for each in signed if not each.is_data_lost
+    )
+    backup_run.storage = StorageOpener(lambda: _open_storage(backup_run, is_key_new))
+    captured = _open_storage_and_capture(ctx, backup_run, previous_bytes, is_in_use)
     revision = _read_saved_revision(backup_run, statefulset, captured)
     secrets = _verify_and_store_secrets(backup_run, captured, revision.statefulset, certificate)
     main_volume = captured.volumes[captured.main_copy.member.ordinal]
@@ -128,29 +134,32 @@ def create_backup(
     signed_manifest = sign_manifest(manifest, signing_keys[0])
     if method.STORES_SEPARATE_COPY:  # the method's Jobs read the manifest from this ConfigMap
         backup_run.waiter.retry(lambda: store.write_manifest(signed_manifest, finished=False))
-    with ThreadPoolExecutor(1) as pool:
-        checked = pool.submit(retention_run.find_and_record_losses, backup_run)
-        method.store_manifest(backup_run.runner, backup_run.ref, manifest, signed_manifest)
-        backup_run.waiter.retry(lambda: store.write_manifest(signed_manifest, finished=True))
-    return CreatedBackup(manifest, captured.broker.failure_hint if captured.broker else "", checked.result)
+    listed_ids = method.store_manifest(backup_run.runner, backup_run.ref, manifest, signed_manifest)
+    backup_run.waiter.retry(lambda: store.write_manifest(signed_manifest, finished=True))
+    return CreatedBackup(manifest, captured.broker.failure_hint if captured.broker else "", listed_ids)
 
 
-def _prepare_storage_and_capture(
-    ctx: ModuleContext, backup_run: BackupRun, previous_bytes: t.Mapping[int, int], is_key_new: bool
+def _open_storage(backup_run: BackupRun, is_key_new: bool) -> None:
+    # Both findings are made now, because this backup may still fail.
+    if backup_run.method.prepare_storage(backup_run.runner, backup_run.ref):
+        retention_run.find_and_record_losses(backup_run)
+    elif is_key_new and backup_run.method.STORES_SEPARATE_COPY:
+        _warn_about_new_key_in_repository(backup_run)
+
+
+def _open_storage_and_capture(
+    ctx: ModuleContext, backup_run: BackupRun, previous_bytes: t.Mapping[int, int], is_in_use: bool
 ) -> CapturedVolumes:
-    """Open the storage, and copy the volumes. Only VolumeSnapshots do not have to wait for the storage."""
+    """Open the storage, and copy the volumes. Only VolumeSnapshots do not have to wait for the storage.
 
-    def prepare_storage() -> None:
-        # Both findings are made now, because this backup may still fail.
-        if backup_run.method.prepare_storage(backup_run.runner, backup_run.ref):
-            retention_run.find_and_record_losses(backup_run)
-        elif is_key_new and backup_run.method.STORES_SEPARATE_COPY:
-            _warn_about_new_key_in_repository(backup_run)
-
+    :param is_in_use: the repository has an earlier backup, so the pods that store the snapshots can test it.
+    """
     if backup_run.options.source == "snapshot":
+        if is_in_use:
+            return capture_volumes(backup_run, previous_bytes)
         with ThreadPoolExecutor(1) as pool:
-            return capture_volumes(backup_run, previous_bytes, pool.submit(prepare_storage).result)
-    prepare_storage()
+            return capture_volumes(backup_run, previous_bytes, pool.submit(backup_run.storage.open).result)
+    backup_run.storage.open()
     if backup_run.options.source == "live":
         return capture_volumes(backup_run, previous_bytes)
     with block_evictions_until_healthy(ctx, backup_run.raft_monitor):
@@ -169,24 +178,30 @@ def _read_saved_revision(
 def _verify_and_store_secrets(
     backup_run: BackupRun, captured: CapturedVolumes, statefulset: Object, certificate: CertificateState
 ) -> StoredSecrets | None:
-    """Verify the copies, and meanwhile store the Secrets in an encrypted repository. Return their entry."""
+    """Verify the copies, and store the Secrets in an encrypted repository. Return their entry.
+
+    The pod that stores the main VolumeSnapshot stores them too. Any other copy is stored already, so they get
+    their own Jobs while the copies are verified.
+    """
     runner, ref = backup_run.runner, backup_run.ref  # the verification changes both
-    tls_secret = captured.broker.settings.tls_secret if captured.broker else ""
-
-    def store(name_suffix: str) -> tuple[StoredSecrets | None, list[Reason]]:
-        if not (certificate.is_wanted and backup_run.method.NEEDS_SECRET):
-            return None, []
+    to_store = stored_secrets.SecretsToStore({}, ())
+    if certificate.is_wanted and backup_run.method.NEEDS_SECRET:
+        tls_secret = captured.broker.settings.tls_secret if captured.broker else ""
         profile = backup_run.raft_monitor.observer.profile
-        return stored_secrets.store_secrets(
-            runner, ref._replace(name_suffix=name_suffix), tls_secret, statefulset, profile
-        )
+        to_store = stored_secrets.find_secrets(backup_run.kube, tls_secret, statefulset, profile)
 
-    with ThreadPoolExecutor(1) as pool:
-        first_attempt = pool.submit(store, "")
+    main_volume = captured.volumes[captured.main_copy.member.ordinal]
+    if main_volume.source == "snapshot":
+        main_volume.optional_steps = to_store.build_steps(ref)
         verify_volumes(backup_run, captured, statefulset)
-    secrets, warnings = first_attempt.result()
-    if warnings and not secrets:  # a ResourceQuota may not allow both at once
-        secrets, warnings = store("q")
+        secrets, warnings = to_store.store(runner, ref, main_volume.optional_logs)
+    else:
+        with ThreadPoolExecutor(1) as pool:
+            first_attempt = pool.submit(to_store.store, runner, ref)
+            verify_volumes(backup_run, captured, statefulset)
+        secrets, warnings = first_attempt.result()
+        if warnings and not secrets:  # a ResourceQuota may not allow both at once
+            secrets, warnings = to_store.store(runner, ref._replace(name_suffix="q"))
     backup_run.warnings += warnings
     return secrets
 
@@ -251,6 +266,7 @@ def build_backup_run(
     pod_spec = require_statefulset(ctx.kube, ctx.namespace, ctx.name)["spec"]["template"]["spec"]
     mover = build_data_mover_config(ctx, build_backup_labels(ctx.name, backup_id), pod_spec)
     observer = create_observer(ctx, records_installs=not ctx.check_mode)
+    distrusts_agent = bool(disk_sync_seconds)
     if options.difference:  # the check of a copy may have found what no routine comparison looks for
         observer = replace(observer, content=COMPARE_FULL)
     raft_monitor = RaftMonitor(observer, build_health_limits(ctx), options, ctx.log, ctx.waiter)
@@ -276,6 +292,7 @@ def build_backup_run(
         clock_offset_seconds=clock_offset,
         snapshot_class=options.snapshot_class,
         disk_sync_seconds=disk_sync_seconds,
+        distrusts_agent=distrusts_agent,
         warnings=_warn_about_clock_skew(clock_offset) + _warn_about_repair(options.repaired_damage),
     )
 
@@ -355,9 +372,7 @@ def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_
     signing_keys = backup_run.signing_keys
     backup_run.warnings += catalog.warn_about_legacy_signatures(existing, signing_keys)
     try:
-        manifest, broker_hint, get_checked_backups = create_backup(
-            ctx, backup_run, signing_keys, existing, is_key_new
-        )
+        manifest, broker_hint, listed_ids = create_backup(ctx, backup_run, signing_keys, existing, is_key_new)
     except PcError as exc:
         exc.partial_result["changed"] = True
         raise
@@ -372,7 +387,7 @@ def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_
     for warning in warnings:
         backup_run.log(f"warning: {warning.code}: {warning.message}")
     removed, concerns = retention_run.apply_retention(
-        backup_run, backup_run.options.retention, manifest, get_checked_backups
+        backup_run, backup_run.options.retention, manifest, listed_ids
     )
     concerns = [*_warn_about_settings(backup_run), *dict.fromkeys(backup_run.warnings), *warnings, *concerns]
     copied_ordinals = [volume.source.ordinal for volume in manifest.member_volumes]

@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-import typing as t
-
 from ...backups import catalog, retention
 from ...backups.catalog import RetentionPolicy
 from ...backups.manifests import StoredBackup
@@ -22,12 +20,12 @@ def _list_signed_backups(backup_run: BackupRun) -> list[StoredBackup]:
     ]
 
 
-def find_and_record_losses(backup_run: BackupRun) -> list[StoredBackup]:
+def find_and_record_losses(backup_run: BackupRun, listed_ids: set[str] | None = None) -> list[StoredBackup]:
     """Return the signed backups, and record for ``status`` which of them the repository no longer has."""
     store, recorded = backup_run.store, _list_signed_backups(backup_run)
     if not backup_run.method.STORES_SEPARATE_COPY or all(each.id == backup_run.id for each in recorded):
         return recorded
-    checked = store.mark_lost_backups(recorded, backup_run.runner)
+    checked = store.mark_lost_backups(recorded, backup_run.runner, listed_ids)
     for before, after in zip(recorded, checked, strict=True):
         if before.is_data_lost != after.is_data_lost:
             store.record_data_loss(after)
@@ -38,19 +36,18 @@ def apply_retention(
     backup_run: BackupRun,
     policy: RetentionPolicy,
     latest: Manifest,
-    get_checked_backups: t.Callable[[], list[StoredBackup]] = list,
+    listed_ids: set[str] | None = None,
 ) -> tuple[list[str], list[Reason]]:
     """Delete the backups that ``latest`` makes expire, and return their IDs and any warnings.
 
     A failure is only a warning, because the new backup is complete and the next run tries again.
 
-    :param get_checked_backups: returns what ``find_and_record_losses`` found while ``latest`` was finished.
+    :param listed_ids: the copies that the repository had after ``latest``; None if that is unknown.
     """
     deleted_ids: list[str] = []
     warnings: list[Reason] = []
     try:
-        checked = {each.id: each for each in get_checked_backups()}
-        backups = [checked.get(each.id, each) for each in _list_signed_backups(backup_run)]
+        backups = find_and_record_losses(backup_run, listed_ids)
         expired, warnings = retention.select_expired_backups(backups, latest, policy)
         warnings += retention.warn_about_vanished_backups(backups)
         in_use = backup_run.store.list_ids_in_use() if expired else set()

@@ -140,6 +140,8 @@ class Backup(Operation):
         raise self._copy_differing_members(step, refusal) from refusal
 
     def _preview(self, backup_run: BackupRun, member: Member | None) -> Object:
+        if self.ctx.params.get("open_storage"):
+            backup_run.method.prepare_storage(backup_run.runner, backup_run.ref)
         preview = build_check_mode_result(backup_run, t.cast(Member, member))
         return {"changed": True, "state": "planned", **self._describe(backup_run, member), **preview}
 

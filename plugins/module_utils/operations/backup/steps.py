@@ -11,7 +11,7 @@ import typing as t
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 
-from ...backups.manifests import CopySource
+from ...backups.manifests import CopySource, StoredCopy
 from ...backups.methods import METHODS, BackupMethod
 from ...backups.store import BackupStore
 from ...base.aliases import Object
@@ -25,6 +25,7 @@ from ...cluster.model import Member, Reason
 from ...cluster.observe import COMPARE_OFF
 from ...cluster.volumes import model
 from ...cluster.volumes.member_pvcs import is_guard_requested
+from ...cluster.volumes.model import StorageClassView
 from ...cluster.volumes.observe import StorageObserver
 from ...cluster.volumes.shared_disks import check_copies_fit
 from ...copies import commit_index, verification
@@ -32,6 +33,7 @@ from ...copies.job_runner import JobRunner
 from ...copies.verification import VolumeCopyVerifier
 from ...engine.steps import PVC_KIND
 from ...k8s.client import Kube
+from ...k8s.namespace_limits import is_quota_error
 from ...k8s.namespaces import read_namespace_uid
 from ...k8s.objects import get_container_status
 from ...k8s.pod_references import find_configmap_and_secret_references
@@ -52,6 +54,7 @@ from .cold import ColdBackupScaler, StoppedMemberLagMonitor
 from .plan import BackupOptions
 from .revisions import SavedRevision, match_config_to_revision
 from .source_member import MissingRecordChecker, ObservationWithHealth, RaftMonitor
+from .storage_opener import StorageOpener
 
 
 @dataclass
@@ -94,6 +97,8 @@ class BackupRun:
     disk_sync_seconds: int = (
         0  # the longest time that committed writes need to reach the disk; 0 skips the sync
     )
+    distrusts_agent: bool = False  # an earlier attempt missed writes, so the agent's syncs are not enough
+    storage: StorageOpener = field(default_factory=StorageOpener)
     name_suffix: str = ""  # appended to object names; differs between the volumes of one backup
     affinity: Object = field(default_factory=dict)  # of the pods that store and verify the copies
     record_summary: RecordSummary | None = None  # of the verified copy
@@ -192,20 +197,16 @@ class BackupRun:
         finally:
             self.runner = original_runner
 
-    def store_copy(
-        self, source: CopySource, previous_bytes: int | None
-    ) -> tuple[dict[str, Location], tuple[HashedFile, ...]]:
+    def store_copy(self, source: CopySource, previous_bytes: int | None) -> StoredCopy:
         """Store a volume copy with the configured backup method, and check that its size is plausible.
-
-        Return the backup manifest's ``data`` entry, which maps the method's name to the storage location, and
-        the files that the volume had just before.
 
         :raises Refused: the copy is incomplete, empty, or far smaller than in the previous backup.
         """
         start = time.monotonic()
         affinity = {**self.affinity, **(source.affinity or {})}
         source = source._replace(affinity=affinity, reads_all=bool(self.options.repaired_damage))
-        location, files = self.method.store_copy(self.runner, self.ref, source)
+        stored = self.method.store_copy(self.runner, self.ref, source)
+        files = stored.files
         if self.method.STORES_SEPARATE_COPY:
             self.step_seconds[self.options.method] = round(time.monotonic() - start, 1)
         if refusal := plan.check_source_volume_size(files, previous_bytes, self.options):
@@ -213,15 +214,20 @@ class BackupRun:
         if not source.node:
             size_mib = sum(file.size for file in files) / 2**20
             self.log(f"computed the SHA-256 of {len(files)} files ({size_mib:.1f} MiB)")
-        return {self.options.method: location}, files
+        return stored
 
     def read_back_stored_files(
-        self, source_pvc: SourcePvc, locations: t.Mapping[str, Location], source_files: t.Sequence[HashedFile]
+        self,
+        source_pvc: SourcePvc,
+        locations: t.Mapping[str, Location],
+        source_files: t.Sequence[HashedFile],
+        empty_pvc: str = "",
     ) -> tuple[HashedFile, ...]:
         """Restore the stored copy into a temporary PVC, and return the restored files with their hashes.
 
         The name of the temporary PVC ends in ``proof``.
 
+        :param empty_pvc: that PVC, if it exists already.
         :raises Refused: the files could fill a disk that the members use.
         """
         storage = StorageObserver(self.kube, self.store.namespace, self.store.name).observe()
@@ -230,15 +236,42 @@ class BackupRun:
         )
         location = locations[self.options.method]
         snapshot = self.method.prepare_pvc_data_source(self.runner, self.ref, location)
-        pvc = self.create_temporary_pvc("proof", source_pvc, snapshot)
+        pvc = empty_pvc or self.create_temporary_pvc("proof", source_pvc, snapshot)
 
         start = time.monotonic()
         files = self.method.restore_into_pvc(self.runner, self.ref, location, "fill", pvc, self.affinity)
         self.step_seconds["fill"] = round(time.monotonic() - start, 1)
         return files
 
+    def create_proof_pvc_in_advance(self, source_pvc: SourcePvc, volume: Object, max_bytes: int) -> str:
+        """Create the PVC for reading a copy back before the copy is stored, so that one pod can do both.
+
+        Return its name; empty if the two PVCs might not fit, or not on one node.
+
+        :param volume: the PersistentVolume of ``source_pvc``; without metadata if it is unknown.
+        """
+        storage = StorageObserver(self.kube, self.store.namespace, self.store.name).observe()
+        storage_class = storage.storage_classes.get(source_pvc.class_name)
+        follows_pod = isinstance(storage_class, StorageClassView) and storage_class.waits_for_first_consumer
+        fits_any_node = "metadata" in volume and "nodeAffinity" not in volume["spec"]
+        if not (follows_pod or fits_any_node) or check_copies_fit(
+            storage, source_pvc.class_name, [max_bytes]
+        ):
+            return ""
+        try:
+            return self.create_temporary_pvc("proof", source_pvc, quota_wait_seconds=0)
+        except PcError as error:
+            if not is_quota_error(error):
+                raise
+        return ""
+
     def create_temporary_pvc(
-        self, part: str, source_pvc: SourcePvc, snapshot: str = "", min_bytes: int = 0
+        self,
+        part: str,
+        source_pvc: SourcePvc,
+        snapshot: str = "",
+        min_bytes: int = 0,
+        quota_wait_seconds: float = verification.QUOTA_WAIT_SECONDS,
     ) -> str:
         """Create a temporary PVC with the settings of ``source_pvc``, and return its name.
 
@@ -250,7 +283,7 @@ class BackupRun:
             replace(source_pvc, size=max(source_pvc.size, str(min_bytes), key=parse_quantity))
         )
         pvc = build_pvc(self.ref.namespace, name, self.ref.labels, settings, snapshot)
-        verification.create_object_when_quota_allows(self.kube, pvc, verification.QUOTA_WAIT_SECONDS)
+        verification.create_object_when_quota_allows(self.kube, pvc, quota_wait_seconds)
         return name
 
     @cleaning_up()

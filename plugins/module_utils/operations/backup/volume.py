@@ -7,16 +7,21 @@ from __future__ import annotations
 import time
 from dataclasses import dataclass, field, replace
 
-from ...backups.manifests import CopySource
+from ...backups.manifests import CopySource, StoredCopy
 from ...base.aliases import Object
 from ...base.errors import Refused, raise_first
 from ...cluster import views
+from ...cluster.agent_status import is_syncing_volume
+from ...cluster.broker_names import BROKER_ID
 from ...cluster.model import Member, Pvc
 from ...cluster.volumes.observe import StorageObserver
 from ...copies import verification
 from ...copies.job_runner import MOUNT_REJECTED_PATTERN
+from ...copies.jobs import DataMoverTask
+from ...engine.pending_pods import FAILED_CREATE_REASON
 from ...k8s.client import require_statefulset
 from ...k8s.lookups import try_read_volume
+from ...k8s.namespace_limits import is_quota_error
 from ...k8s.storage import locations
 from ...records.volumes import (
     HashedFile,
@@ -32,6 +37,9 @@ from .steps import BackupRun, CopyContext
 
 # The server opened the copy, or tried to, and the copy cannot be used.
 UNUSABLE_COPY_CODES = (*verification.UNSYNCED_DISK_CODES, "content_missing")
+# After these errors of a pod with several steps, separate pods repair the cause or find the failing step.
+SEPARATE_PODS_CODES = ("repository_missing", "repository_locked", "mover_failed")
+AGENT_SYNC_SECONDS = 0.3  # a running sync may have started before the last write, so wait for the next one
 SECOND_MOUNT_HINT = (
     "If the driver has a VolumeSnapshotClass, set ``pc_backup_source=snapshot``. Otherwise stop the broker"
     " for the backup: scale its StatefulSet to 0, and afterwards run ``robustmq.placement_center.broker``."
@@ -58,6 +66,10 @@ class VolumeCopy:
     raft_state: dict[str, OpenedGroup] | None = None  # None if no server has opened the copy
     unusable_reason: str = ""  # why a restore must not use the copy
     failure_hint: str = ""  # of the error that kept the copy from being stored
+    optional_steps: tuple[DataMoverTask, ...] = ()  # for the pod that stores a VolumeSnapshot's files
+    optional_logs: tuple[str, ...] = ()  # of those that have succeeded
+    _proof_pvc: str = ""  # if it was created before the copy was stored
+    _files_read_back: tuple[HashedFile, ...] | None = None  # by the pod that has stored the copy
     _files_before: tuple[HashedFile, ...] = ()  # of a live copy: what the volume had before restic started
     _snapshot_name: str = ""
     _snapshot_requested_at: float = 0.0
@@ -134,7 +146,7 @@ class VolumeCopy:
         If the source is a VolumeSnapshot, its data is stored first. The stored copy is then read back, and a
         test server is started on it.
         """
-        run = self.run
+        run, self._proof_pvc = self.run, ""
         try:
             if self.source == "snapshot":
                 self._store_snapshot()
@@ -169,8 +181,12 @@ class VolumeCopy:
         run = self.run
         self._snapshot_name = run.ref.object_name(f"s{attempt}")
         pvc_name = self.member.pvc.name if self.member.pvc else ""
-        is_running = bool(self.member.pod and self.member.pod.container_running)
-        sync_seconds = run.disk_sync_seconds if is_running else 0
+        pod, is_broker = self.member.pod, self.member.id == BROKER_ID
+        sync_seconds = run.disk_sync_seconds if pod and pod.container_running else 0
+        may_rely_on_agent = sync_seconds and not run.distrusts_agent
+        if pod and may_rely_on_agent and is_syncing_volume(run.kube, run.ref.namespace, pod.name, is_broker):
+            run.waiter.sleep(AGENT_SYNC_SECONDS)
+            sync_seconds = 0
         with verification.keep_disk_synced(
             run.runner, run.ref.object_name(f"sync{attempt}"), self.member, sync_seconds
         ):
@@ -196,7 +212,39 @@ class VolumeCopy:
         with run.with_abort_check(lambda: run.snapshots.require_snapshot(snapshot.name)):
             affinity = self._choose_affinity_of_clone(node_label)
             source = CopySource(temporary_pvc, pvc.name, volume_snapshot=snapshot, affinity=affinity)
-            self.storage_location, self.files = run.store_copy(source, self.previous_bytes)
+            stored = self._store_with_other_steps(source, snapshot.restore_size_bytes)
+            self._keep(stored or run.store_copy(source, self.previous_bytes))
+
+    def _store_with_other_steps(self, source: CopySource, max_bytes: int) -> StoredCopy | None:
+        """Test the repository, store the copy and read it back, all in one pod.
+
+        Return None if these steps need separate pods. The storage is then open.
+        """
+        run = self.run
+        # A damaged snapshot of another backup would keep restic from finding the new one by its tags.
+        if run.method.STORES_SEPARATE_COPY and not run.options.repaired_damage:
+            if run.options.should_verify:
+                volume = self._read_volume()
+                self._proof_pvc = run.create_proof_pvc_in_advance(self.source_pvc, volume, max_bytes)
+            combined = source._replace(
+                tests_storage=not run.storage.is_open,
+                proof_pvc=self._proof_pvc,
+                optional_steps=self.optional_steps,
+            )
+            try:
+                return run.store_copy(combined, self.previous_bytes)
+            except Refused as error:
+                is_rejected = FAILED_CREATE_REASON in str(error) and not is_quota_error(error)
+                if error.reason not in SEPARATE_PODS_CODES and not is_rejected:
+                    raise
+            run.runner.delete_job_and_wait(run.ref.object_name("store"))
+        run.storage.open()
+        return None
+
+    def _keep(self, stored: StoredCopy) -> None:
+        self.storage_location = {self.run.options.method: stored.location}
+        self.files, self._files_read_back = stored.files, stored.files_read_back
+        self.optional_logs = stored.optional_logs
 
     def _back_up_stopped_member(self) -> None:
         """Stop the member, read its volume, and start the member again."""
@@ -217,7 +265,7 @@ class VolumeCopy:
         pvc = self._find_pvc()
         self.source_pvc = plan.describe_source_pvc(self.member, pvc, "", "")
         source = CopySource(pvc.name, pvc.name)
-        self.storage_location, self.files = self.run.store_copy(source, self.previous_bytes)
+        self._keep(self.run.store_copy(source, self.previous_bytes))
 
     def _back_up_running_member(self) -> None:
         """Store the files while the server writes to them. Such a copy may be corrupt and must be tested."""
@@ -229,7 +277,8 @@ class VolumeCopy:
             )
         self.source_pvc = plan.describe_source_pvc(self.member, pvc, "", "")
         source = CopySource(pvc.name, pvc.name, self.member.pod.node)
-        self.storage_location, self._files_before = self.run.store_copy(source, self.previous_bytes)
+        self._keep(self.run.store_copy(source, self.previous_bytes))
+        self._files_before = self.files
 
     def _read_back_and_compare_hashes(self) -> None:
         """Restore the copy from the repository into a temporary PVC, and compare every file's hash."""
@@ -238,9 +287,11 @@ class VolumeCopy:
                 self.source_pvc, self.storage_location, self._files_before
             )
         elif self.run.options.should_verify:
-            restored_files = self.run.read_back_stored_files(
-                self.source_pvc, self.storage_location, self.files
-            )
+            restored_files = self._files_read_back
+            if restored_files is None:
+                restored_files = self.run.read_back_stored_files(
+                    self.source_pvc, self.storage_location, self.files, self._proof_pvc
+                )
             differences = list_file_differences(self.files, restored_files)
             if differences:
                 text = (

@@ -163,7 +163,7 @@ class SurvivingVolumeInspector:
         unmodified_pvc = backup.create_temporary_pvc(
             "source", source_pvc_info, snapshot.name, snapshot.restore_size_bytes
         )
-        stored_data, files = backup.store_copy(
+        stored = backup.store_copy(
             CopySource(unmodified_pvc, source_pvc_info.claim, volume_snapshot=snapshot), None
         )
 
@@ -175,11 +175,12 @@ class SurvivingVolumeInspector:
             "spec": {**statefulset["spec"], "replicas": len(ordinals), "ordinals": {"start": ordinals.start}},
         }
         opened = commit_index.summarize_raft_state_of_copy(survivor.raft_groups)
+        data = {backup.options.method: stored.location}
         manifest = build_manifest(
             backup,
             SavedRevision(self.state.sts.update_revision, full_statefulset, member.ordinal),
             CopyContext(member, log_ends, cluster_status, cluster_status, snapshot),
-            build_volume(source_pvc_info, stored_data, files, opened, backup.options.consistency_grade),
+            build_volume(source_pvc_info, data, stored.files, opened, backup.options.consistency_grade),
         )
         manifest = self._add_survivor_to_manifest(manifest, survivor)
         manifest = file_lists.shorten_file_lists(manifest, self.state.profile.identity_files)

@@ -168,6 +168,13 @@ def add_random_data(cluster: Cluster, mib: int) -> None:
         shutil.chown(file, 1000, 1000)
 
 
+def _find_copying_container(pod: Object) -> str:
+    """Return the name of the first restic container that does more than test the repository."""
+    containers = (*pod["spec"].get("initContainers", ()), *pod["spec"]["containers"])
+    names = (each["name"] for each in containers if "restic" in each["name"] and "cat" not in each["args"])
+    return next(names, "restic")
+
+
 def list_running_job_pods(cluster: Cluster, job_suffix: str | tuple[str, ...]) -> list[str]:
     """Return the pods in which restic runs, of the Jobs whose names end with ``job_suffix``."""
     pods = [
@@ -180,7 +187,7 @@ def list_running_job_pods(cluster: Cluster, job_suffix: str | tuple[str, ...]) -
         for pod in pods
         for kind in ("initContainerStatuses", "containerStatuses")
         for status in pod["status"].get(kind, ())
-        if status["name"] == "restic"
+        if status["name"] == _find_copying_container(pod)
         and "running" in status["state"]
         and "deletionTimestamp" not in pod["metadata"]
     ]

@@ -43,10 +43,9 @@ class FakeJobRunner:
         self.args += task.args
         return JobResult(0, self.output, 0.0)
 
-    def run_both_or_raise(self, first: DataMoverTask, second: DataMoverTask, _format_progress) -> JobResult:
-        self.args += (*first.args, *second.args)
-        logs = {"restic": self.output, "rclone": "[\n]"}
-        return JobResult(0, logs[second.program], 0.0, first_step_log=logs[first.program])
+    def run_steps_or_raise(self, tasks: t.Sequence[DataMoverTask], _format_progress=None) -> list[str]:
+        self.args += (arg for task in tasks for arg in task.args)
+        return [self.output if task.program == "restic" else "[\n]" for task in tasks]
 
     def log(self, _line: str) -> None:
         pass
@@ -78,6 +77,6 @@ def test_full_or_short_restic_snapshot_id_is_passed_to_the_restore_job(snapshot_
     summary_runner = FakeJobRunner(
         {"message_type": "summary", "total_files_processed": 0, "snapshot_id": snapshot_id}
     )
-    location, _files = restic.store_copy(t.cast(JobRunner, summary_runner), REF, CopySource("claim", "host"))
+    location = restic.store_copy(t.cast(JobRunner, summary_runner), REF, CopySource("claim", "host")).location
     restic.restore_into_pvc(t.cast(JobRunner, summary_runner), REF, location, "fill", "claim", None)
     assert f"{snapshot_id}:/data" in summary_runner.args

@@ -17,6 +17,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backups.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused, TimedOut
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.job_runner import JobResult
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import DataMoverTask
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_output import (
+    classify_failure,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.backup import retention_run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.names import BackupRef
 
@@ -42,7 +45,7 @@ class Repository:
     snapshots: set[str] = field(default_factory=lambda: set(ALL_SNAPSHOTS))
     commands: list[tuple[str, ...]] = field(default_factory=list)
 
-    def run(self, task: DataMoverTask, timeout_seconds: float = 0) -> JobResult:
+    def run(self, task: DataMoverTask) -> JobResult:
         command = task.args[1:]
         self.commands.append(command)
         result = JobResult(0, "", 0.0)
@@ -67,6 +70,18 @@ class Repository:
         return outcome
 
     run_or_raise = run
+
+    def run_steps_or_raise(self, tasks: t.Sequence[DataMoverTask]) -> list[str]:
+        logs = []
+        for task in tasks:
+            # The outcomes name a step as they would name its own Job.
+            number = task.name[-1] if task.args[1] == "snapshots" else ""
+            part = f"list{number}" if number else "unlock" if task.args[1] == "unlock" else ""
+            result = self.run(task._replace(name=f"-{part}") if part else task)
+            if result.exit_code:
+                raise Refused(*classify_failure("restic", result.exit_code, result.log))
+            logs.append(result.log)
+        return logs
 
     def count(self, subcommand: str) -> int:
         return sum(command[0] == subcommand for command in self.commands)

@@ -168,15 +168,15 @@ class TwoStepKube(FakeKube):
         del self.exit_codes[0]
 
 
-def run_two_steps(*states: tuple[int | None, int | None]) -> tuple[JobResult, list[str]]:
+def run_two_steps(*states: tuple[int | None, int | None], second=TASK) -> tuple[list[str], list[str]]:
     lines: list[str] = []
     runner = JobRunner(t.cast(t.Any, TwoStepKube(*states, sidecar=False)), MOVER, lines.append, Waiter(5.0))
-    return runner.run_both_or_raise(jobs.build_restore_task("h", "3dd8abc9", "c"), TASK, str), lines
+    return runner.run_steps_or_raise([jobs.build_restore_task("h", "3dd8abc9", "c"), second], str), lines
 
 
 def test_job_with_two_steps_reports_the_progress_and_log_of_both_also_after_a_killed_pod() -> None:
-    result, lines = run_two_steps((None, None), (0, None), (0, 137), (None, None), (0, 0))
-    assert (result.first_step_log, result.log) == ("log of restic", "log of rclone")
+    logs, lines = run_two_steps((None, None), (0, None), (0, 137), (None, None), (0, 0))
+    assert logs == ["log of restic", "log of rclone"]
     assert lines == [f"Job h: log of {program}" for program in ("restic", "rclone", "restic")]
 
 
@@ -188,6 +188,13 @@ def test_failure_of_a_job_with_two_steps_is_that_of_the_failed_program(codes, re
     with pytest.raises(Refused) as caught:
         run_two_steps(codes)
     assert caught.value.reason == reason and f"log of {program}" in str(caught.value)
+
+
+def test_failed_optional_step_only_loses_its_own_log() -> None:
+    optional = TASK._replace(is_optional=True)
+    assert run_two_steps((0, 3), second=optional)[0] == ["log of restic"]
+    with pytest.raises(Refused):
+        run_two_steps((12, None), second=optional)
 
 
 def test_existing_mover_job_matches_the_desired_job_despite_a_sidecar_but_not_with_other_arguments() -> None:

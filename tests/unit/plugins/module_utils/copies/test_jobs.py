@@ -27,7 +27,7 @@ MOVER = DataMoverConfig(
     namespace="n",
     labels=build_backup_labels("pc", "20261125-070501-4f3a"),
     security_context=build_pod_security_context(1000),
-    images={"restic": "restic/restic:0.18.1", "rclone": "rclone/rclone:1.76.0"},
+    images={"restic": "restic/restic:0.20.0", "rclone": "rclone/rclone:1.76.1"},
     resources={"limits": {"memory": "1Gi"}},
     repository="s3:https://s3.example.com/b",
     secret_name="pc-backup",
@@ -101,7 +101,7 @@ def test_pod_with_two_steps_has_each_steps_own_container_and_the_volumes_and_ide
 ) -> None:
     mover = replace(PVC_MOVER, service_account="cloud", ca_certificate="PEM")
     first, second = (TASKS[name]._replace(pvc="claim") for name in names)
-    both = jobs.build_job(mover, second._replace(first_step=first))
+    both = jobs.build_job(mover, jobs.combine_steps([first, second]))
     pod = both["spec"]["template"]
     assert pod["spec"].pop("initContainers") == [build_container(mover, first)]
     assert pod["spec"].pop("containers") == [build_container(mover, second)]
@@ -113,10 +113,26 @@ def test_pod_with_two_steps_has_each_steps_own_container_and_the_volumes_and_ide
     assert [rule["onExitCodes"]["containerName"] for rule in rules] == [first.program, second.program]
 
 
+def test_step_that_reads_a_copy_back_shares_neither_a_cache_nor_a_volume_with_the_storing_step() -> None:
+    steps = [
+        TASKS["storing"]._replace(pvc="source"),
+        TASKS["filling"],
+        TASKS["hashing"]._replace(pvc="proof"),
+    ]
+    spec = build_pod_spec(MOVER, jobs.combine_steps(steps))
+    storing, filling, hashing = (
+        {mount["mountPath"]: mount["name"] for mount in container["volumeMounts"]}
+        for container in (*spec["initContainers"], *spec["containers"])
+    )
+    assert storing["/tmp"] != filling["/tmp"]
+    pvcs = {each["name"]: each.get("persistentVolumeClaim", {}).get("claimName") for each in spec["volumes"]}
+    assert [pvcs[each["/data"]] for each in (storing, filling, hashing)] == ["source", "proof", "proof"]
+
+
 def test_job_with_two_steps_does_not_adopt_a_job_that_has_only_one_or_restores_another_snapshot() -> None:
     filling, hashing = TASKS["filling"], jobs.build_file_hashing_task("f", "proof")
-    both = hashing._replace(first_step=filling)
-    other = hashing._replace(first_step=jobs.build_restore_task("f", "00000000", "proof"))
+    both = jobs.combine_steps([filling, hashing])
+    other = jobs.combine_steps([jobs.build_restore_task("f", "00000000", "proof"), hashing])
     desired = jobs.build_job(MOVER, both)
     adopted = [
         jobs.is_equivalent_job(jobs.build_job(MOVER, task), desired)

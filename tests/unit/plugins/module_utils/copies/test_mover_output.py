@@ -522,3 +522,19 @@ def test_rclone_file_list_truncated_at_any_position_parses_to_none(
     start, end = sorted(data.draw(st.tuples(st.integers(0, len(full_log)), st.integers(0, len(full_log)))))
     if (start, end) != (0, len(full_log)):
         assert mover_output.parse_file_list(full_log[start:end]) is None
+
+
+@pytest.mark.parametrize(
+    "exit_code, log, expected",
+    [
+        (139, "hash mismatch", "restic crashed with signal SIGSEGV (exit code 139)"),
+        (
+            2,
+            "panic: index out of range\n\ngoroutine 1:\n\tmain.go:7",
+            "(exit code 2): panic: index out of range",
+        ),
+    ],
+)
+def test_crash_is_named_as_a_crash_and_not_as_damage(exit_code, log, expected):
+    failure = mover_output.classify_failure("restic", exit_code, log)
+    assert failure.code == "mover_failed" and expected in failure.message

@@ -9,6 +9,7 @@ write that was acknowledged before the backup started.
 from __future__ import annotations
 
 import contextlib
+import json
 import typing as t
 from dataclasses import replace
 from types import SimpleNamespace
@@ -60,6 +61,20 @@ def test_backup_allows_for_unsynced_writes_only_in_a_volume_snapshot_of_a_server
     assert bool(options.max_unsynced_seconds(PROFILES[profile])) is waits
 
 
+def build_agent(problem: str) -> SimpleNamespace:
+    """Return a client that reaches an agent whose syncing duty reports this problem."""
+    reply = SimpleNamespace(body=json.dumps({"duties": {"member-sync": problem}}).encode())
+    return SimpleNamespace(proxy=lambda *_args, **_options: reply)
+
+
+def test_backup_starts_no_job_to_sync_a_volume_that_the_agent_syncs() -> None:
+    taken: list[str] = []
+    snapshots = SimpleNamespace(create_and_wait_until_taken=lambda name, *_pvc: taken.append(name))
+    backup = build_backup_run(75, kube=build_agent(""), snapshots=snapshots, raft_monitor=None)
+    VolumeCopy(backup, build_three_members().members[2], "snapshot", None).capture(attempt=1)
+    assert len(taken) == 1  # the backup has no runner
+
+
 @pytest.mark.parametrize("can_run_jobs", [True, False], ids=["a Job syncs the disk", "the backup waits"])
 def test_backup_runs_a_disk_sync_job_during_the_snapshot_or_waits_first_if_jobs_are_forbidden(
     monkeypatch: pytest.MonkeyPatch, can_run_jobs: bool
@@ -79,7 +94,9 @@ def test_backup_runs_a_disk_sync_job_during_the_snapshot_or_waits_first_if_jobs_
     )
     runner = SimpleNamespace(run_in_background=run_in_background, log=print, waiter=waiter)
     snapshots = SimpleNamespace(create_and_wait_until_taken=lambda name, *_pvc: events.append(name))
-    backup = build_backup_run(disk_sync_seconds=75, runner=runner, snapshots=snapshots, raft_monitor=None)
+    backup = build_backup_run(
+        75, kube=build_agent("sync_stalled"), runner=runner, snapshots=snapshots, raft_monitor=None
+    )
     VolumeCopy(backup, build_three_members().members[2], "snapshot", None).capture(attempt=1)
     snapshot_name = BackupRef("ns", "pc", "b").object_name("s1")
     assert events == (

@@ -1,0 +1,14 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+minor_changes:
+  - A restic backup of VolumeSnapshots starts 5 pods instead of 11. Its result then has no ``seconds.fill``.
+  - An update of members that have long been Ready no longer waits before its first restart.
+  - The default images are Python 3.15.3, restic 0.20.0, rclone 1.76.1 and Pushgateway 1.11.5. kubernetes.core 7 is supported.
+bugfixes:
+  - Helper pods wait for a node that an autoscaler is adding, so the first ``deploy`` works on GKE Autopilot, EKS Auto Mode and Karpenter.
+  - On a cluster that prefers IPv6, ``deploy`` fails at once with ``ipv6_unsupported``.
+  - A move opens its repository before it stops the broker.
+  - A test server, restic or rclone that crashes is reported with its signal and its error, and not as a damaged volume.
+security_fixes:
+  - The test of a NetworkPolicy fails if an ``ipBlock`` admits pods to a port without authentication.
