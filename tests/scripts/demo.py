@@ -129,7 +129,8 @@ def write_upgrade_and_back_up(cluster: Cluster, folder: Path) -> tuple[str, set[
 
 def delete_namespace_and_volumes(cluster: Cluster) -> None:
     """Delete the namespace and the members' volumes, and wait until they are gone."""
-    volumes = [pvc["spec"]["volumeName"] for pvc in cluster.get("pvc")["items"]]
+    pvcs = cluster.get("pvc")["items"]  # the backup's temporary PVC may still be terminating
+    volumes = [pvc["spec"]["volumeName"] for pvc in pvcs if "deletionTimestamp" not in pvc["metadata"]]
     for volume in volumes:  # the StorageClass has the policy Retain, so the data would survive
         kubectl("patch", "pv", volume, "-p", '{"spec": {"persistentVolumeReclaimPolicy": "Delete"}}')
     show_kubectl("delete", "namespace", cluster.namespace)
