@@ -21,9 +21,20 @@ TARGET_HTTP_PORT = 1227  # below the ports that Linux gives to outgoing connecti
 CONNECTS, BLOCKED = "connects", "blocked"  # the client's containers, which run in this order
 RUN_LABEL = f"{KEY_PREFIX}network-test"  # identifies the client of one test
 
-# The arguments are addresses in the form HOST/PORT.
+# The arguments are addresses in the form HOST/PORT. The attempts on a port that drops packets are killed,
+# because they would use up the pod's memory while another port keeps answering.
 _TRY = """\
-try() { read -rt 2 < <(for to; do { : <>"/dev/tcp/$to" && echo; } 2>/dev/null & done; wait); }
+connect() {
+  trap 'kill $(jobs -p); exit' TERM
+  for to; do { : <>"/dev/tcp/$to" && echo; } & done
+  wait
+}
+try() {
+  read -rt 2 < <(connect "$@" 2>/dev/null)
+  local status=$?
+  kill $! 2>/dev/null
+  return $status
+}
 """
 _UNTIL_ALL_CONNECT = _TRY + 'for address; do until try "$address"; do sleep 0.1; done; done'
 # One failure could be a network plugin that reloads its rules.
