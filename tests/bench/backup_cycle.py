@@ -34,9 +34,9 @@ from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.members import RealCluster
 from tests.real.support.raw_mqtt import PORT
 
-BASELINE = "release 0.6.0"
+BASELINE = "release 0.7.0"
 MAX_RESTIC_RATIOS = {
-    "restic backup of a new cluster": 0.5,
+    "the second restic backup of a new cluster": 0.6,
     "the clients' outage while it is restored in place": 0.5,
     "its restore after the loss of the namespace, until MQTT works": 0.6,
 }
@@ -55,7 +55,7 @@ def _install_both_releases() -> t.Iterator[tuple[dict[str, str], dict[str, str]]
     """Yield the environments of this checkout and of the baseline. Both start Ansible in the same way."""
     with tempfile.TemporaryDirectory() as folder:
         current = {"ANSIBLE_COLLECTIONS_PATH": os.environ["ANSIBLE_COLLECTIONS_PATH"]}
-        yield current, releases.install_release(releases.SEVENTH, pathlib.Path(folder))
+        yield current, releases.install_release(releases.EIGHTH, pathlib.Path(folder))
 
 
 def _deploy_servers(namespace: str, env: dict[str, str]) -> RealCluster:
@@ -107,7 +107,7 @@ def _time_restic_cycle(
     try:
         cluster = _deploy_servers(namespace, env)
         s3.apply_credentials(cluster=cluster)
-        time_restic_pod(cluster, repository, {}, "init")
+        _time_verified_backup(cluster, pc_backup_method="restic", **variables)  # creates the repository
         backup_seconds, backup = _time_verified_backup(cluster, pc_backup_method="restic", **variables)
         by_hand = _time_restic_by_hand(cluster, f"{repository}-by-hand") if times_restic else ()
         confirmed = {"pc_backup_id": backup["id"], "pc_confirm_backup": backup["id"], "pc_confirm": NAME}

@@ -58,7 +58,7 @@ SNAPSHOT_KILL_POINTS: tuple[tuple[str, Trigger], ...] = (
     ("the copy was opened", when_printed(Phrase.COPY_OPENED)),
 )
 RESTIC_KILL_POINTS: tuple[tuple[str, Trigger], ...] = (
-    ("the repository is checked", when_created("job", "-repo")),  # only before the first backup
+    ("the repository is checked", when_created("job", "-repo")),
     ("a snapshot is ready", when_printed(Phrase.SNAPSHOT_READY)),
     ("the files are being hashed", when_created("job", "-store")),
     ("restic uploads", when_job_runs("-store")),

@@ -64,7 +64,7 @@ codes:
   copy_does_not_open:
     meaning: |
       The temporary server that verifies a volume's copy exited when it started on that copy, or it runs but does not respond. The message quotes its
-      last output or the connection error.
+      exit code and last error, or the connection error.
 
       *To confirm:* Also read the log of the member that was copied.
     hint: >-
@@ -84,9 +84,10 @@ codes:
   not_opened:
     meaning: |
       To verify a copy of a volume, the playbook starts a temporary server on the copy. That server must not be able to reach the members. This code
-      means that the verification did not run, for one of two reasons:
+      means that the verification did not run, for one of these reasons:
 
       - The server could not be started. The message quotes the error from Kubernetes.
+      - The server crashed twice. The message names the signal.
       - The server could not be isolated. The message names the address through which it could have reached a member.
 
       In ``backup`` this is a warning: the files were read back and verified, but no server has opened them. The backup is usable, and is listed with
