@@ -7,7 +7,7 @@ minor_changes:
   - The default images are Python 3.15.3, restic 0.20.0, rclone 1.76.1 and Pushgateway 1.11.5. kubernetes.core 7 is supported.
 bugfixes:
   - Helper pods wait for a node that an autoscaler is adding, so the first ``deploy`` works on GKE Autopilot, EKS Auto Mode and Karpenter.
-  - On a cluster that prefers IPv6, ``deploy`` fails at once with ``ipv6_unsupported``.
+  - On a cluster that prefers IPv6, ``deploy`` fails at once with ``ip_family_unsupported``.
   - A move opens its repository before it stops the broker.
   - A test server, restic or rclone that crashes is reported with its signal and its error, and not as a damaged volume.
 security_fixes:

@@ -281,7 +281,7 @@ HINT_BY_CODE = {
         "A pod is briefly missing from the Service's endpoints after it starts. If this persists, compare"
         " the Service's selector with the pod's labels."
     ),
-    "ipv6_unsupported": (
+    "ip_family_unsupported": (
         "Use an IPv4 cluster, or a dual-stack cluster whose first address family is IPv4."
     ),
     "policies_unenforced": (

@@ -34,11 +34,16 @@ def explain_exit(pod: Object, container: str = CONTAINER) -> str:
     return f"the server {explain_exit_by_log(ended.get('exitCode'), ended.get('message') or '')}"
 
 
-def explain_exit_by_log(exit_code: int | None, log_tail: str) -> str:
-    """Return the predicate of a sentence that gives a server's exit code, and quotes its last error."""
+def explain_exit_by_log(exit_code: int | None, log_tail: str, quotes_any_line: bool = False) -> str:
+    """Return the predicate of a sentence that gives a server's exit code, and quotes its last error.
+
+    :param quotes_any_line: without an error, quote the log's last line.
+    """
     lines = map(sanitize_line, log_tail.splitlines())
     log = "\n".join(line for line in lines if _HARMLESS_MODULE not in line)
     parts = _PANIC.findall(log)[:1] or _ERROR_LINE.findall(log)[-2:]
+    if not parts and quotes_any_line:
+        parts = log.strip().splitlines()[-1:]
     error = format_safe_excerpt(" ".join(parts))
     # The server does not flush its log before it exits, so a busy node can lose the error.
     report = f'reported "{error}"' if error else "logged no error"

@@ -341,7 +341,7 @@ class VolumeCopyVerifier:
             exit_code = get_exit_code(pod, container_name)
             if view.phase in ("Failed", "Succeeded") or exit_code is not None:
                 log_tail = kube.read_pod_log(namespace, pod_name, container_name, EXIT_LOG_LINES)
-                ending = explain_exit_by_log(exit_code, log_tail)
+                ending = explain_exit_by_log(exit_code, log_tail, quotes_any_line=not is_crash(exit_code))
                 if is_crash(exit_code):
                     raise _ServerCrashed(ending)
                 text = f"The test server {ending} when it was started on the volume copy."

@@ -73,7 +73,7 @@ codes:
       *To confirm:* Run ``kubectl get endpointslices``.
     hint: >-
       A pod is briefly missing from the Service's endpoints after it starts. If this persists, compare the Service's selector with the pod's labels.
-  ipv6_unsupported:
+  ip_family_unsupported:
     meaning: |
       The Kubernetes cluster gives its Services IPv6 addresses, but RobustMQ 0.4 listens only on IPv4. Nothing was written.
     hint: >-

@@ -289,7 +289,7 @@ class _Test:
         hint = (
             "Remove that range from ``pc_api_server_cidrs``, ``pc_clients`` or your own policy, and run the"
             " ``deploy`` playbook. Admit pods by their labels. The playbooks need no range if they may use"
-            " ``pods/portforward``."
+            " pods/portforward."
         )
         return Refused("policies_unenforced", text, f"{hint} {ACCEPT_HINT}")
 

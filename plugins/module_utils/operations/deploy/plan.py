@@ -175,7 +175,7 @@ def check_ip_family(cluster: ClusterSpec, changes: t.Iterable[ObjectChange]) -> 
     text = (
         f"Cannot deploy {cluster.name}: Service {names[0]} would get IPv6, but RobustMQ listens only on IPv4."
     )
-    return [Refused("ipv6_unsupported", text)]
+    return [Refused("ip_family_unsupported", text)]
 
 
 def check_object_count_quotas(changes: t.Iterable[ObjectChange], quotas: t.Iterable[Object]) -> list[Refused]:

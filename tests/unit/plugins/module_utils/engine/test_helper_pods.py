@@ -97,6 +97,10 @@ def test_verification_fails_if_its_pod_is_deleted_or_the_server_does_not_answer(
     assert refused.value.reason == reason and mentions(refused.value, fact)
 
 
+def test_verification_names_a_crash_with_its_signal_and_does_not_blame_the_copy() -> None:
+    assert mentions(inspect_copy(build_pod("Failed", {"terminated": {"exitCode": 139}})), "SIGSEGV", "139")
+
+
 def test_verification_returns_a_message_if_its_pod_never_starts() -> None:
     pod = build_pod("Pending", {"waiting": {"reason": "ErrImagePull", "message": "no such host"}})
     assert mentions(inspect_copy(pod), "no such host")

@@ -143,7 +143,9 @@ def test_pod_in_an_admitted_address_range_is_found(block, pod_fields, is_found):
     assert found == (("web", "vpc", block["cidr"]) if is_found else None)
 
 
-@pytest.mark.parametrize("families, codes", [(["IPv6"], ["ipv6_unsupported"]), (["IPv4"], []), (None, [])])
+@pytest.mark.parametrize(
+    "families, codes", [(["IPv6"], ["ip_family_unsupported"]), (["IPv4"], []), (None, [])]
+)
 def test_new_service_that_would_get_ipv6_is_rejected(families, codes):
     service = {"kind": "Service", "metadata": {"name": "pc"}, "spec": {"ipFamilies": families}}
     change = SimpleNamespace(desired=service, current=None, dry_run_result=service)
