@@ -89,6 +89,7 @@ IO_FILES = {
     "broker.removal",
     "broker.runtime.agent_metrics",
     "broker.runtime.dead_node",
+    "broker.runtime.hold",
     "broker.runtime.image_change",
     "broker.runtime.in_place",
     "broker.runtime.last_working",

@@ -67,7 +67,6 @@ class JobResult(t.NamedTuple):
 
     exit_code: int | None
     log: str
-    duration_seconds: float
     kill_reason: str = ""  # why Kubernetes killed the program; empty if it exited by itself
     program: str = ""  # the program that ran last, which the fields above describe
     earlier_logs: tuple[str, ...] = ()  # of the steps before that program, which have all succeeded
@@ -120,7 +119,6 @@ class JobRunner:
         :raises TimedOut: the task made no progress for too long.
         :raises Refused: the pod cannot run, or the repository is unavailable.
         """
-        started_at = time.monotonic()
         job = self._create_or_adopt_job(task)
         try:
             final_status = self._wait_for_job_end(task, format_progress)
@@ -139,8 +137,7 @@ class JobRunner:
             with contextlib.suppress(PcError), cleaning_up():
                 self.kube.delete({**job, "kind": "Job"})
 
-        seconds = time.monotonic() - started_at
-        return JobResult(exit_code, logs[-1], seconds, kill_reason, steps[-1].program, tuple(logs[:-1]))
+        return JobResult(exit_code, logs[-1], kill_reason, steps[-1].program, tuple(logs[:-1]))
 
     def run_or_raise(
         self,

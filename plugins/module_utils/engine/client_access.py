@@ -58,6 +58,13 @@ def build_patch_to_block_clients(
     }
 
 
+def build_patch_to_admit(policy: Object, selector: Object) -> Object:
+    """Return a patch that makes an exception for some pods in a NetworkPolicy that blocks clients."""
+    rule = {"from": [{"podSelector": selector}]}
+    others = [each for each in policy["spec"]["ingress"] if each != rule]
+    return {"metadata": {}, "spec": {"ingress": [*others, rule]}}
+
+
 def build_patch_to_unblock_clients(policy: Object, original_policy: Object) -> Object:
     """Return a NetworkPolicy patch that lets clients connect again.
 

@@ -120,6 +120,10 @@ class MqttClient:
         self.write(build_request("SetSubscribe", client_id, topic_filter, record))
         return True
 
+    def put(self, key: str, value: str) -> None:
+        """Set a raft key."""
+        KeyValueClient(self.kube, self.namespace, self.profile).put(self.pods, key, value)
+
     def write(self, call: GrpcCall) -> None:
         """Send a write to each member in turn, until one acknowledges it."""
         KeyValueClient(self.kube, self.namespace, self.profile).write(self.pods, call)

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import time
 
-from ...server.broker_volume import VOLUME_DELETED
+from ...server.broker_volume import HELD, HOLD_KEY, VOLUME_DELETED
 from ...server.duties import LOST_WRITES
 from ..duty import Pod
 from ..leaders import Leaders
@@ -25,20 +25,22 @@ class LostWrites(SyncingDuty):
 
     name = LOST_WRITES
     is_required = True  # with an unchecked offset or shard, subscribers skip acknowledged messages
-    _shards: ShardCheck  # set by ``prepare``
+    _shards: ShardCheck  # set by ``prepare``, like ``_leaders``
+    _leaders: Leaders
 
     def __init__(self, pod: Pod, stall_seconds: float = 5, record_seconds: float = 10) -> None:
         super().__init__(pod, stall_seconds)
         self._record_seconds = record_seconds
         self._token = StartToken(pod.settings)
-        self._has_listened = self._is_deleted = self._is_marked = False
+        self._has_listened = self._is_deleted = self._is_marked = self._is_held = False
 
     def prepare(self) -> None:
         """Check the volume. This waits for the members, without which the server could not start either."""
-        leaders = Leaders.from_config(self.pod.settings.config_file)
+        leaders = self._leaders = Leaders.from_config(self.pod.settings.config_file)
         shards = ShardCheck(self, leaders, self._token.memory_folder)
         has_all_writes = self.retry(lambda: self._token.has_previous(leaders.find(METADATA)))
         self.retry(lambda: self._token.store(leaders.find(METADATA)))
+        self.retry(self._read_hold)
         checks_all = not has_all_writes or shards.has_damaged_shards()
         ends = shards.prepare(checks_all)
         if checks_all and ends.topics:
@@ -48,7 +50,10 @@ class LostWrites(SyncingDuty):
         self._shards = shards
 
     def admit(self) -> None:
-        """Restart a server that has emptied a shard, which would otherwise happen at every start."""
+        """Restart a server that has emptied a shard, which would otherwise happen at every start.
+
+        Then wait while a restore can be rolled back, which would lose the clients' messages.
+        """
         self.wait_for_port(self.pod.settings.mqtt_port)
         if not self._shards.confirm():
             self.log(
@@ -58,6 +63,12 @@ class LostWrites(SyncingDuty):
             while True:
                 self.wait("starting: the server restarts to repair a shard", 1)
         self.start_thread(self._shards.keep_recording, self._record_seconds)
+        while self._is_held:
+            self.wait("starting: a restore is still verifying the members", 0.1)
+            self.retry(self._read_hold)
+
+    def _read_hold(self) -> None:
+        self._is_held = self._leaders.find(METADATA).read_key(HOLD_KEY) == HELD
 
     def explain_problem(self) -> str:
         if self._is_deleted:

@@ -28,6 +28,7 @@ from ...cluster.managed_broker import (
 )
 from ...cluster.moved_broker import raise_if_moved
 from ...cluster.server_exit import MEMORY_HINT
+from ...cluster.server_files import ServerFiles
 from ...engine import message_placement
 from ...engine.context import ModuleContext
 from ...engine.image_switch import get_image
@@ -49,7 +50,7 @@ from ..operation import BrokerOperation
 from ..storage import volume
 from ..storage.growth_rules import build_size_record
 from ..users.user_store import read_user_store
-from . import in_place, last_working, outages, pod
+from . import hold, in_place, last_working, outages, pod
 
 
 class PreparedStart(t.NamedTuple):
@@ -91,7 +92,13 @@ def check_new_pod(
 
 
 def stop(kube: Kube, broker: Broker, waiter: Waiter, cause: str, replaces_data: bool = False) -> None:
-    """Stop the broker until ``start`` is called.
+    """Call ``request_stop``, and wait until the pod is gone."""
+    request_stop(kube, broker, cause, replaces_data)
+    wait_until_pods_are_gone(kube, broker.statefulset, waiter)
+
+
+def request_stop(kube: Kube, broker: Broker, cause: str, replaces_data: bool = False) -> None:
+    """Have Kubernetes stop the broker until ``start`` is called.
 
     :param cause: for the receipt of the restart.
     :param replaces_data: the broker or the members will get other volumes.
@@ -101,7 +108,6 @@ def stop(kube: Kube, broker: Broker, waiter: Waiter, cause: str, replaces_data: 
     if replaces_data:
         request_offset_check(kube, broker)
     request_restart(kube, broker, outages.build_stop_annotation(broker, cause, kube.now()), replicas=0)
-    wait_until_pods_are_gone(kube, broker.statefulset, waiter)
 
 
 def request_offset_check(kube: Kube, broker: Broker) -> None:
@@ -138,13 +144,9 @@ def start(ctx: ModuleContext, members: Members, prepared: PreparedStart, is_in_p
     """
     broker, failure = pod.require_broker(ctx, prepared.name), None
     with _report_outage_on_error(), scale_up_on_error(ctx, members, prepared):
-        saved = ctx.waiter.retry(lambda: last_working.read(ctx, broker))
-        if saved and members.image_facts.explain_conflict(
-            get_image(saved.template), members.container["image"]
-        ):
-            saved = None
-        files = ctx.waiter.retry(lambda: last_working.read_files(ctx, broker))
-        fallback = None if saved == (files, broker.template) and not describe_new_agent(broker) else saved
+        files, fallback = _read_files_and_fallback(ctx, members, broker)
+        if broker.is_restart_due:  # a killed restore may have left its hold
+            hold.end(members.mqtt)
         try:
             if is_in_place and in_place.switch_image(ctx, broker):
                 running = pod.wait_until_ready(ctx, broker.name, can_undo=bool(fallback))
@@ -167,6 +169,22 @@ def start(ctx: ModuleContext, members: Members, prepared: PreparedStart, is_in_p
         )
 
 
+def start_held(ctx: ModuleContext, members: Members, broker: Broker) -> bool:
+    """Create a stopped broker's pod, which waits for ``hold.end``. Return False if that is not possible.
+
+    A start with untried settings needs ``start``, which can undo them.
+    """
+    template = pod.build_template(ctx, members, broker)
+    if _read_files_and_fallback(ctx, members, broker)[1] or not hold.is_possible(members.mqtt, template):
+        return False
+    _rewind(ctx, members, _prepare_restart(ctx, members, broker).rewinds)
+    request_restart(ctx.kube, broker)  # so that the next run ends the hold if this one is killed
+    hold.begin(members.mqtt)
+    pod.scale_up(ctx, broker, template)
+    patch_statefulset(ctx.kube, broker, {OFFSETS_ANNOTATION: None}, {})
+    return True
+
+
 def start_without_clients(ctx: ModuleContext, members: Members, broker: Broker) -> Broker:
     """Start a stopped broker on MQTT ports that no client uses, and return it. Its restart stays due."""
     pod.scale_up(ctx, broker, pod.build_template(ctx, members, broker, admits_clients=False))
@@ -178,6 +196,8 @@ def finish_start(ctx: ModuleContext, members: Members, name: str, failure_code: 
 
     :param failure_code: why the broker has returned to its last working settings.
     """
+    if pod.require_broker(ctx, name).is_restart_due:
+        hold.end(members.mqtt)
     broker = pod.wait_until_ready(ctx, name)
     in_place.restore_update_strategy(ctx, broker)
     volume.record_use(ctx, name)
@@ -203,16 +223,7 @@ def restart(
     :param volume_plan: without one, the broker must still have its volume.
     """
     with contextlib.nullcontext() if broker.is_ready else _report_outage_on_error():
-        if broker.needs_offset_check:  # the members may have older volumes, with users that were removed
-            read_user_store(members).correct(ctx)
-        check_new_pod(ctx, broker, broker).carry_out(ctx)
-        prepared = prepare_start(ctx, members, broker, volume_plan)
-        config = message_placement.read_broker_config(ctx, broker.name)
-        is_wanted = message_placement.is_wanted(members.spec.profile, members.statefulset, config)
-        # A restored backup can be older than the cluster's switch.
-        placement.plan_placement(members, is_wanted).carry_out(ctx, members)
-        if volume_plan:
-            volume_plan.carry_out(ctx)
+        prepared = _prepare_restart(ctx, members, broker, volume_plan)
     start(ctx, members, prepared)
 
 
@@ -274,6 +285,33 @@ def _report_outage_on_error() -> t.Iterator[None]:
             f"{end_sentence(str(error))} MQTT clients cannot connect until the broker has started.",
         )
         raise
+
+
+def _read_files_and_fallback(
+    ctx: ModuleContext, members: Members, broker: Broker
+) -> tuple[ServerFiles, last_working.LastWorking | None]:
+    """Return the broker's files, and its last working settings unless it still has them."""
+    saved = ctx.waiter.retry(lambda: last_working.read(ctx, broker))
+    if saved and members.image_facts.explain_conflict(get_image(saved.template), members.container["image"]):
+        saved = None
+    files = ctx.waiter.retry(lambda: last_working.read_files(ctx, broker))
+    return files, None if saved == (files, broker.template) and not describe_new_agent(broker) else saved
+
+
+def _prepare_restart(
+    ctx: ModuleContext, members: Members, broker: Broker, volume_plan: volume.VolumePlan | None = None
+) -> PreparedStart:
+    if broker.needs_offset_check:  # the members may have older volumes, with users that were removed
+        read_user_store(members).correct(ctx)
+    check_new_pod(ctx, broker, broker).carry_out(ctx)
+    prepared = prepare_start(ctx, members, broker, volume_plan)
+    config = message_placement.read_broker_config(ctx, broker.name)
+    is_wanted = message_placement.is_wanted(members.spec.profile, members.statefulset, config)
+    # A restored backup can be older than the cluster's switch.
+    placement.plan_placement(members, is_wanted).carry_out(ctx, members)
+    if volume_plan:
+        volume_plan.carry_out(ctx)
+    return prepared
 
 
 def _stop_as_step(ctx: ModuleContext, broker: Broker) -> None:

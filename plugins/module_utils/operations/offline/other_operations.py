@@ -36,6 +36,7 @@ class _Start(_Quiet, WakeOperation):
 
 class _Undo(Restore):
     ends_offline_upgrade = False  # the upgrade removes its own record
+    starts_broker = False
 
 
 def _add_defaults(ctx: ModuleContext, spec: Object, **params: object) -> ModuleContext:

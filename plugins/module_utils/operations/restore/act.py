@@ -10,7 +10,7 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 from ...base.aliases import Object
-from ...base.errors import Conflict, Forbidden, InvalidObject, Refused, raise_first
+from ...base.errors import Conflict, Forbidden, InvalidObject, PcError, Refused, raise_first
 from ...broker.runtime import lifecycle
 from ...cluster import names
 from ...cluster.managed_broker import find_managed_broker
@@ -36,6 +36,7 @@ from ...records.manifest import Manifest
 from ...records.names import get_restore_journal_config_map_name
 from ...render.address_repair import AddressRepair
 from . import client_isolation, manifest_objects, model, objects, unfinished_update
+from .broker import MqttService
 from .journal import is_member_or_staging_pvc
 from .model import (
     RestoreState,
@@ -58,6 +59,7 @@ class RestoreExecutor:
     manifest: Manifest | None  # None for a rollback
     address_repair: AddressRepair
     ends_offline_upgrade: bool = True  # False if the restore is a step of that upgrade
+    mqtt_service: MqttService | None = None
     _journal_lock: threading.Lock = field(default_factory=threading.Lock)
 
     def apply(self, action: model.Action, state: RestoreState) -> bool:
@@ -65,6 +67,9 @@ class RestoreExecutor:
 
         Return False if the action needs no write, or if the API server rejected the write with a conflict.
         """
+        if isinstance(action, model.StartHeldBroker):
+            self._start_held_broker(state)
+            return False  # the members' watch continues
         handler = self._build_action_handlers().get(type(action))
         if handler is None:
             return False
@@ -98,7 +103,7 @@ class RestoreExecutor:
             model.DeleteRestoredVolume: self._mark_volume_for_deletion,
             model.DeleteStatefulSet: self._delete_statefulset,
             model.MarkRollbackStarted: lambda state, _action: self._update_journal(state, back=True),
-            model.MarkRestoreIrreversible: lambda state, _action: self._update_journal(state, opened=True),
+            model.MarkRestoreIrreversible: self._open,
             model.MarkRestoreEnded: lambda state, action: self._update_journal(state, ended=action.state),
         }
 
@@ -128,6 +133,11 @@ class RestoreExecutor:
     ) -> None:
         highest_indexes = _merge_highest_log_indexes(_get_journal(state).newest, state.last_log_indexes)
         self._update_journal(state, stopped=True, newest=highest_indexes)
+
+    def _open(self, state: RestoreState, _action: model.MarkRestoreIrreversible) -> None:
+        self._update_journal(state, opened=True)
+        if self.mqtt_service:
+            self.mqtt_service.admit_clients()
 
     def _update_journal(self, state: RestoreState, **changes: t.Any) -> None:
         self._save_journal(replace(_get_journal(state), **changes))
@@ -315,9 +325,20 @@ class RestoreExecutor:
     def _stop_broker(self, state: RestoreState, _action: model.StopBroker) -> None:
         journal = _get_journal(state)
         if broker := find_managed_broker(self.kube, journal.namespace, journal.name):
-            lifecycle.stop(
-                self.kube, broker, self.volume_restorer.job_runner.waiter, "restore", replaces_data=True
-            )
+            # The members' preStop sleep outlasts the broker's stop, so nothing waits for that pod here.
+            lifecycle.request_stop(self.kube, broker, "restore", replaces_data=True)
+
+    def _start_held_broker(self, state: RestoreState) -> None:
+        journal = _get_journal(state)
+        broker = find_managed_broker(self.kube, journal.namespace, journal.name)
+        if not (broker and self.mqtt_service):
+            return
+        # After a failure, the broker starts at the restore's end, which also reports the failure.
+        with contextlib.suppress(PcError):
+            for policy in self.observer.raw_objects.network_policies.values():
+                patch = client_access.build_patch_to_admit(policy, broker.statefulset["spec"]["selector"])
+                self._patch_network_policy(policy, patch)
+            self.mqtt_service.start_held()
 
     def _delete_pods(self, _state: RestoreState, action: model.DeletePods) -> None:
         for pod in action.pods:
@@ -379,7 +400,6 @@ class RestoreExecutor:
             )
         else:
             self._patch_network_policy(
-                journal,
                 policy,
                 client_access.build_patch_to_block_clients(policy, journal.backup, self.api_server_cidrs),
             )
@@ -390,7 +410,7 @@ class RestoreExecutor:
         policy = policies.get(journal.name)
         if policy is not None and client_access.is_blocking_clients(policy):
             self._patch_network_policy(
-                journal, policy, client_access.build_patch_to_unblock_clients(policy, journal.policy)
+                policy, client_access.build_patch_to_unblock_clients(policy, journal.policy)
             )
 
         temporary_policy = policies.get(get_restore_journal_config_map_name(self.planned_journal.name))
@@ -415,10 +435,11 @@ class RestoreExecutor:
         clients = ", and ".join(filter(None, exemptions))
         return f"Clients are blocked during the restore, except for {clients}." if clients else ""
 
-    def _patch_network_policy(self, journal: RestoreJournal, policy: Object, patch: Object) -> None:
+    def _patch_network_policy(self, policy: Object, patch: Object) -> None:
         """Patch the NetworkPolicy, provided that it has not changed since it was observed."""
-        patch["metadata"]["resourceVersion"] = policy["metadata"]["resourceVersion"]
-        self.kube.merge_patch("NetworkPolicy", journal.namespace, journal.name, patch)
+        metadata = policy["metadata"]
+        patch["metadata"]["resourceVersion"] = metadata["resourceVersion"]
+        self.kube.merge_patch("NetworkPolicy", self.planned_journal.namespace, metadata["name"], patch)
 
 
 def _get_journal(state: RestoreState) -> RestoreJournal:

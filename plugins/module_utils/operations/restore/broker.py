@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import typing as t
 from dataclasses import replace
 
 from ...backups import manifests
@@ -17,7 +18,8 @@ from ...broker.deployment import Deployment
 from ...broker.listeners.services import plan_services
 from ...broker.members import Members, build_members, read_members
 from ...broker.messages.retention import RetentionPlan, read_stored_seconds
-from ...broker.runtime import lifecycle
+from ...broker.runtime import hold, lifecycle
+from ...broker.runtime.pod import require_managed_broker
 from ...broker.storage import volume
 from ...broker.summary import show_steps
 from ...broker.users import user_store
@@ -104,26 +106,12 @@ def list_plan_lines(ctx: ModuleContext, journal: RestoreJournal, profile: Profil
     return lines
 
 
-def restore_mqtt_service(
-    ctx: ModuleContext,
-    manifest: Manifest,
-    journal: RestoreJournal,
-    certificate: CertificatePlan,
-    is_repeated: bool,
-) -> tuple[list[str], list[Reason]]:
-    """Make the MQTT superuser's password log in, and start or recreate the broker with its certificate.
+class MqttService(Operation):
+    """Makes the MQTT superuser's password log in, and starts or recreates the broker with its certificate.
 
-    This follows the journal's end, so that the ``broker`` playbook can repair a broker that does not start.
-    Return the lines that describe the changes, and the warnings.
-
-    :param is_repeated: an earlier run restored the members, which may be stopped by now.
+    The operation follows the journal's end, so that the ``broker`` playbook can repair a broker that does not
+    start. Its result has the ``lines`` that describe the changes, and the ``warnings``.
     """
-    result = run_operation(_MqttRestore(ctx, manifest, journal, certificate, is_repeated))
-    return result["lines"], result["warnings"]
-
-
-class _MqttRestore(Operation):
-    """Each step depends on the writes of those before it, so the plan is a pass in check mode."""
 
     name = "broker"
 
@@ -135,69 +123,86 @@ class _MqttRestore(Operation):
         certificate: CertificatePlan,
         is_repeated: bool,
     ) -> None:
+        """:param is_repeated: an earlier run restored the members, which may be stopped by now."""
         super().__init__(ctx)
-        self._arguments, self._is_repeated = (manifest, journal, certificate), is_repeated
+        self._manifest, self._journal, self._certificate = manifest, journal, certificate
+        self._is_repeated = is_repeated
+        self._held: _HeldBroker | None = None
+
+    def start_held(self) -> None:
+        """Prepare and start the broker before the journal's end, if a rollback could undo all of that."""
+        ctx = self.ctx
+        if self._certificate.is_due:
+            return
+        members = read_members(ctx, must_be_healthy=False)
+        lines, warnings = self._restore_records(ctx, members)
+        broker = require_managed_broker(ctx)
+        if lifecycle.start_held(ctx, members, broker):
+            ctx.log("starting the broker, which lets no client in until the members are verified")
+            self._held = _HeldBroker(broker.name, members, lines, warnings)
+
+    def admit_clients(self) -> None:
+        """End the hold at once. If that fails, ``act`` tries again."""
+        if self._held:
+            with contextlib.suppress(PcError):
+                hold.end(self._held.members.mqtt)
 
     def plan(self) -> Plan:
+        """Make a pass in check mode, because each step depends on the writes of those before it."""
         if not self._is_repeated and not self.ctx.check_mode:
-            return Plan(True, {})  # the broker is stopped
+            return Plan(True, {})  # the broker is stopped or held
         result = self._run_steps(self.ctx.with_check_mode(True))
         return Plan(result["changed"], result)
 
     def act(self) -> Object:
+        """Wait for a held broker, or else carry out all steps."""
+        if held := self._held:
+            lifecycle.finish_start(self.ctx, held.members, held.name)
+            return {"changed": True, "lines": held.lines, "warnings": held.warnings}
         return self._run_steps(self.ctx)
 
     def _run_steps(self, ctx: ModuleContext) -> Object:
-        lines, warnings = _restore_mqtt_service(ctx, *self._arguments, self._is_repeated)
+        try:
+            members = read_members(ctx, must_be_healthy=False)
+        except Refused as error:
+            if not self._is_repeated:
+                raise
+            return {"changed": False, "lines": [], "warnings": [Reason(error.reason, str(error))]}
+        lines, warnings = self._restore_records(ctx, members)
+        settings = manifests.read_broker_settings(self._manifest)
+        if broker := find_managed_broker(ctx.kube, ctx.namespace, ctx.name):
+            lines += _start_broker(ctx, members, broker)
+        elif settings and ctx.kube.get(
+            "PersistentVolumeClaim", broker_names.get_pvc_name(settings.name), ctx.namespace
+        ):
+            settings = settings._replace(tls_secret=self._certificate.secret_name)
+            settings, service_warnings = _restore_service(ctx, members, settings)
+            warnings += service_warnings
+            lines += run_operation(Deployment(ctx, settings, is_restore=True))["plan"]
         return {"changed": bool(lines), "lines": lines, "warnings": warnings}
 
-
-def _restore_mqtt_service(
-    ctx: ModuleContext,
-    manifest: Manifest,
-    journal: RestoreJournal,
-    certificate: CertificatePlan,
-    is_repeated: bool,
-) -> tuple[list[str], list[Reason]]:
-    try:
-        members = read_members(ctx, must_be_healthy=False)
-    except Refused as error:
-        if not is_repeated:
-            raise
-        return [], [Reason(error.reason, str(error))]
-    lines, warnings = restore_certificate(ctx, members, manifest, certificate)
-    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
-    is_unfinished = broker is None or broker.is_restart_due or not is_repeated
-    user_lines, user_warnings = _restore_users(ctx, members, manifest, broker, is_unfinished)
-    lines, warnings = lines + user_lines, warnings + user_warnings
-    try:
-        lines += _restore_login(ctx, members)
-    except Refused as error:  # the broker must start all the same
-        warnings.append(Reason(error.reason, f"The MQTT superuser's password was not set. {error}"))
-    warnings += findings.check_published_password(members.mqtt)
-
-    settings = manifests.read_broker_settings(manifest)
-    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
-    if is_unfinished:
-        lines += _keep_longer_retention(ctx, members, _get_retention_to_keep(journal))
-    if broker:
-        lines += _start_broker(ctx, members, broker)
-    elif settings and ctx.kube.get(
-        "PersistentVolumeClaim", broker_names.get_pvc_name(settings.name), ctx.namespace
-    ):
-        settings = settings._replace(tls_secret=certificate.secret_name)
-        settings, service_warnings = _restore_service(ctx, members, settings)
-        warnings += service_warnings
-        lines += run_operation(Deployment(ctx, settings, is_restore=True))["plan"]
-    return lines, warnings
+    def _restore_records(self, ctx: ModuleContext, members: Members) -> tuple[list[str], list[Reason]]:
+        """Correct the certificate, the users and the retention. Return the lines and the warnings."""
+        lines, warnings = restore_certificate(ctx, members, self._manifest, self._certificate)
+        broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+        is_unfinished = broker is None or broker.is_restart_due or not self._is_repeated
+        backup_time = parse_timestamp(self._manifest.created).timestamp() if is_unfinished else None
+        lines += user_store.read_user_store(members, backup_time).correct(ctx)
+        try:
+            lines += _restore_login(ctx, members)
+        except Refused as error:  # the broker must start all the same
+            warnings.append(Reason(error.reason, f"The MQTT superuser's password was not set. {error}"))
+        warnings += findings.check_published_password(members.mqtt)
+        if is_unfinished:
+            lines += _keep_longer_retention(ctx, members, _get_retention_to_keep(self._journal))
+        return lines, warnings
 
 
-def _restore_users(
-    ctx: ModuleContext, members: Members, manifest: Manifest, broker: Broker | None, is_unfinished: bool
-) -> tuple[list[str], list[Reason]]:
-    """Repeat the changes to the MQTT users since the backup. Return the lines and the warnings."""
-    backup_time = parse_timestamp(manifest.created).timestamp() if is_unfinished else None
-    return user_store.read_user_store(members, backup_time).correct(ctx), []
+class _HeldBroker(t.NamedTuple):
+    name: str
+    members: Members
+    lines: list[str]
+    warnings: list[Reason]
 
 
 def _keep_longer_retention(ctx: ModuleContext, members: Members, seconds: int) -> list[str]:

@@ -11,7 +11,7 @@ A restore has these steps:
 4. Stop the managed broker, block clients and stop the original members.
 5. Recreate the members' PVCs in parallel, each bound to its restored volume.
 6. Recreate missing objects, such as the StatefulSet, from the backup manifest.
-7. Start the restored members and verify them.
+7. Start the restored members and verify them. While they are watched, start the broker without clients.
 8. Unblock clients. Until this step, the restore can be rolled back.
 
 The original volumes are never written to, and they stay until an administrator deletes them.
@@ -37,6 +37,7 @@ from ...cluster.model import Reason, StatefulSetView
 from ...engine import model
 from ...engine.model import Hold, Wait
 from ...records.journal import DONE, ROLLED_BACK, RestoreJournal
+from ...server.broker_volume import BROKER_ID
 from . import verify
 from .model import (
     POLICY_OPEN,
@@ -60,6 +61,7 @@ from .model import (
     RetainVolume,
     SaveOriginalState,
     ScaleStatefulSet,
+    StartHeldBroker,
     StopBroker,
     UnblockClients,
     UpdateOriginalVolumeLabels,
@@ -294,7 +296,12 @@ def _decide_how_to_start_and_verify_members(
         return _decide_how_to_start_first_members(state, state.sts, options) or ScaleStatefulSet(
             journal.replicas
         )
+    return _decide_how_to_verify_members(state, journal, options)
 
+
+def _decide_how_to_verify_members(
+    state: RestoreState, journal: RestoreJournal, options: RestoreRunOptions
+) -> Action | None:
     if state.verification_failures is None:
         return Wait((Reason("unknown_fact", "The restored members have not been checked yet."),))
     if any(failure.code == verify.CONTENT_LOST_CODE for failure in state.verification_failures):
@@ -304,6 +311,10 @@ def _decide_how_to_start_and_verify_members(
         return wait_with_timeout(state, options, *state.verification_failures)
     verified_seconds = state.history.verified_seconds
     if verified_seconds < options.stable_seconds:
+        # Only on a restored volume, because a rollback needs the original one unchanged.
+        can_start = options.starts_broker and BROKER_ID in journal.new and not state.is_broker_running
+        if can_start and not state.history.has_tried_broker_start:
+            return StartHeldBroker()
         return model.decide_wait_until_stable(
             state.history.stall, options.step_timeout, verified_seconds, options.stable_seconds, "verified"
         )

@@ -29,6 +29,7 @@ class RestoreRunOptions(Timing):
     rollback: bool = False
     is_quorum_recovery: bool = False  # the restore is valid only while the original members have no quorum
     start_first_ordinals: tuple[int, ...] = ()  # ordinals that must catch up before the other members start
+    starts_broker: bool = False  # the managed broker starts while the restored members are watched
 
 
 @dataclass(frozen=True)
@@ -44,6 +45,7 @@ class RestoreProgressTracker:
     scaled_to_zero: bool = False  # this run has scaled the StatefulSet to zero
     retried_pvc_uids: frozenset[str] = frozenset()  # this run has asked Kubernetes to bind them again
     started_ordinals: frozenset[int] = frozenset()  # this run has tried to create their pods
+    has_tried_broker_start: bool = False
 
 
 @dataclass(frozen=True)
@@ -76,7 +78,8 @@ class RestoreState:
     helper_pods: tuple[Pod, ...] = ()  # of other, unfinished operations
     first_members_caught_up: bool = False  # the members that start first have the longest restored logs
     old_members_accept_writes: bool = False  # a raft group accepts writes and has every member as a voter
-    is_broker_running: bool = False  # the managed broker has a pod, or its StatefulSet will create one
+    is_broker_running: bool = False  # the managed broker's StatefulSet has a replica
+    broker_pod_names: tuple[str, ...] = ()  # its pod, which may be terminating
 
 
 def has_running_or_desired_pods(state: RestoreState) -> bool:
@@ -170,8 +173,8 @@ def decide_how_to_stop_members(state: RestoreState, options: RestoreRunOptions) 
 
     if state.live_pods and state.sts is not None and state.sts.generation_observed:
         return DeletePods(state.live_pods)
-    if state.pod_names:
-        message = f"These member pods have not terminated yet: {', '.join(state.pod_names)}."
+    if pod_names := (*state.pod_names, *state.broker_pod_names):
+        message = f"These pods have not terminated yet: {', '.join(pod_names)}."
         return wait_with_timeout(state, options, Reason("pod_terminating", message))
     if state.helper_pods:
         return DeletePods(state.helper_pods)
@@ -263,7 +266,13 @@ def update_progress_tracker(
         did_write,
     )
     return RestoreProgressTracker(
-        state.at, stall, verified_seconds, scaled_to_zero, retried_pvc_uids, started_ordinals
+        state.at,
+        stall,
+        verified_seconds,
+        scaled_to_zero,
+        retried_pvc_uids,
+        started_ordinals,
+        previous.has_tried_broker_start or isinstance(action, StartHeldBroker),
     )
 
 
@@ -280,7 +289,7 @@ def _list_progress_indicators(state: RestoreState) -> t.Iterator[model.ProgressF
     yield "journal", stage, journal.stopped, len(journal.new), state.is_journal_current
     replicas = state.sts.replicas if state.sts else None
     yield "statefulset", stage, replicas, len(state.pod_names), state.network_policy_state
-    yield "broker", stage, state.is_broker_running
+    yield "broker", stage, state.is_broker_running, state.broker_pod_names
     yield (
         "remaining",
         stage,
@@ -353,7 +362,11 @@ class RestoreVolumes(t.NamedTuple):
 
 
 class StopBroker(t.NamedTuple):
-    """Stop the managed broker, which caches the members' data."""
+    """Scale the managed broker to zero, because it caches the members' data."""
+
+
+class StartHeldBroker(t.NamedTuple):
+    """Start the managed broker on its restored volume, and keep its clients out until the restore opens."""
 
 
 class BlockClients(t.NamedTuple):
@@ -489,6 +502,7 @@ WriteAction: t.TypeAlias = (
     | RetainVolume
     | RestoreVolumes
     | StopBroker
+    | StartHeldBroker
     | BlockClients
     | MarkMembersStopping
     | ScaleStatefulSet

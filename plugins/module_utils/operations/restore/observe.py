@@ -274,7 +274,8 @@ class RestoreObserver:
         state = replace(
             state,
             obstacles=self._find_obstacles(journal, objects_by_kind["Pod"], broker),
-            is_broker_running=bool(broker and (broker.pod or broker.statefulset["spec"]["replicas"])),
+            is_broker_running=bool(broker and broker.statefulset["spec"]["replicas"]),
+            broker_pod_names=(broker.pod["metadata"]["name"],) if broker and broker.pod else (),
             pvcs=pvcs,
             volumes={name: parse_persistent_volume(volume) for name, volume in cluster_volumes.items()},
             foreign_volumes=frozenset(
@@ -380,8 +381,9 @@ class RestoreObserver:
                 return failures
 
         if not self._test_write_value:
-            failures = self._check_for_missing_records(pod_names, manifest)
-            if failures:
+            # An earlier run's test write shows that this check has passed. The broker has written since.
+            was_checked = journal.run in self._read_key_from_members(pod_names, TEST_WRITE_KEY).values()
+            if not was_checked and (failures := self._check_for_missing_records(pod_names, manifest)):
                 return failures
             try:
                 self.kv_client.put(list(pod_names.values()), TEST_WRITE_KEY, journal.run)
@@ -398,8 +400,8 @@ class RestoreObserver:
     ) -> tuple[Reason, ...]:
         """Return a failure for each member that lacks some of the records in the backup.
 
-        Extra records are not a failure, because they have two harmless causes. An earlier run may have
-        written a test key, and clients can write if the Kubernetes cluster does not enforce NetworkPolicies.
+        Extra records are not a failure, because clients can write if the Kubernetes cluster does not enforce
+        NetworkPolicies.
         """
         observer = self.cluster_observer
         return find_missing_records(self.kube, observer.namespace, observer.profile, pod_names, manifest)

@@ -34,7 +34,7 @@ from ...server.shards import has_message_storage
 from . import backup_source
 from . import plan as restore_plan
 from .act import RestoreExecutor
-from .broker import restore_mqtt_service
+from .broker import MqttService
 from .decide import decide
 from .model import (
     Action,
@@ -107,21 +107,15 @@ def restore_cluster(ctx: ModuleContext) -> Object:
         return _start_broker_after_rollback(ctx, result)
     plan = restore.restore_plan
     is_due = plan.confirmed or (plan.is_already_restored and ctx.check_mode)
-    if (
-        not is_due
-        or plan.manifest is None
-        or not has_message_storage(find_server_profile(ctx, plan.manifest))
-    ):
+    if not (is_due and restore.mqtt_service):
         return result
     try:
-        lines, warnings = restore_mqtt_service(
-            ctx, plan.manifest, plan.journal, plan.certificate, plan.is_already_restored
-        )
+        mqtt = run_operation(restore.mqtt_service)
     except PcError as error:
         text = f"The members are restored, but the MQTT service (the broker) could not be restored. {error}"
         raise Refused(error.reason, text, error.hint, result) from error
-    concerns = [*result["concerns"], *_format_warnings(warnings)]
-    return {**result, "changed": result["changed"] or bool(lines), "concerns": concerns}
+    concerns = [*result["concerns"], *_format_warnings(mqtt["warnings"])]
+    return {**result, "changed": result["changed"] or mqtt["changed"], "concerns": concerns}
 
 
 def _start_broker_after_rollback(ctx: ModuleContext, result: Object) -> Object:
@@ -140,6 +134,8 @@ class Restore(LoopOperation[RestoreState]):
     title = "the restore"
     may_run_during_offline_upgrade = True
     ends_offline_upgrade = True  # the restore removes the record of an unfinished one
+    starts_broker = True  # False if another operation does that afterwards
+    mqtt_service: MqttService | None = None  # None for a rollback, and for a server without brokers
     options: RestoreRunOptions
     final_action_types = (RestoreEnded,)
     poll_interval_seconds = 0.5
@@ -165,6 +161,11 @@ class Restore(LoopOperation[RestoreState]):
         if plan.abandoned and plan.confirmed:
             plan = RestorePlan(None, plan.abandoned, plan.signer, (), confirmed=True)
         self.restore_plan, self._journal = plan, plan.journal
+        self.mqtt_service = (
+            MqttService(ctx, plan.manifest, plan.journal, plan.certificate, plan.is_already_restored)
+            if plan.manifest and has_message_storage(find_server_profile(ctx, plan.manifest))
+            else None
+        )
 
         if self.ctx.kube.get("Namespace", self.ctx.namespace) is None:
             self.ctx.require_permissions(table.CREATE_NAMESPACE)
@@ -172,7 +173,7 @@ class Restore(LoopOperation[RestoreState]):
         warning = ""
         if not plan.is_already_restored:
             lines.append(restore_plan.format_confirmation_prompt(plan.journal))
-            if self._can_lose_messages():
+            if self.mqtt_service:
                 warning = "Messages that members or a managed broker stored after the backup would be lost. "
         self.result = _build_result(plan, plan.journal, plan.original_volumes)
         preview = {
@@ -181,10 +182,6 @@ class Restore(LoopOperation[RestoreState]):
             "summary": warning + lines[-1],
         }
         return Plan(plan.confirmed and not plan.is_already_restored, preview)
-
-    def _can_lose_messages(self) -> bool:
-        manifest = self.restore_plan.manifest  # None for a rollback
-        return bool(manifest) and has_message_storage(find_server_profile(self.ctx, manifest))
 
     def prepare_lease(self) -> None:
         """Create the namespace if it no longer exists."""
@@ -214,6 +211,7 @@ class Restore(LoopOperation[RestoreState]):
             rollback=not manifest,
             is_quorum_recovery=params["recovery"],
             start_first_ordinals=manifest.layout.start_first if manifest else (),
+            starts_broker=self.starts_broker,
             **read_timing_options(params),
         )
         repair = AddressRepair(
@@ -228,6 +226,7 @@ class Restore(LoopOperation[RestoreState]):
             manifest,
             repair,
             self.ends_offline_upgrade,
+            self.mqtt_service,
         )
         self._warn_about_unblocked_clients()
         # This is what a run reports if the loop fails. The next run continues from the journal.
@@ -305,7 +304,7 @@ class Restore(LoopOperation[RestoreState]):
             summary = f"The cluster was restored from backup {backup_id}."
             if sts := outcome.state.sts:  # a recreated StatefulSet has the backup's image, which can be older
                 summary += f" The members run image {sts.image}."
-            if self._can_lose_messages():
+            if self.mqtt_service:
                 summary += " Messages that members or a managed broker stored after that backup are lost."
             if self.restore_plan.stored_backup and self.restore_plan.stored_backup.found_in != "cluster":
                 self.result["not_restored"] = list(NOT_IN_BACKUPS)  # the namespace was lost

@@ -41,7 +41,7 @@ class FakeJobRunner:
         self, task: DataMoverTask, _format_progress: t.Callable[[str], str] | None = None
     ) -> JobResult:
         self.args += task.args
-        return JobResult(0, self.output, 0.0)
+        return JobResult(0, self.output)
 
     def run_steps_or_raise(self, tasks: t.Sequence[DataMoverTask], _format_progress=None) -> list[str]:
         self.args += (arg for task in tasks for arg in task.args)

@@ -48,7 +48,7 @@ class Repository:
     def run(self, task: DataMoverTask) -> JobResult:
         command = task.args[1:]
         self.commands.append(command)
-        result = JobResult(0, "", 0.0)
+        result = JobResult(0, "")
         if command[0] == "snapshots":
             rows = [
                 {
@@ -58,12 +58,12 @@ class Repository:
                 }
                 for name in sorted(self.snapshots)
             ]
-            result = JobResult(0, json.dumps(rows), 0.0)
+            result = JobResult(0, json.dumps(rows))
         if command[0] == "forget":
             named = {name for name in self.snapshots if compute_id(name) in command}
             self.snapshots -= named - set(self.protected)
             if named & set(self.protected):
-                result = JobResult(self.denied_exit_code, DENIED, 0.0)
+                result = JobResult(self.denied_exit_code, DENIED)
         outcome = self.outcomes.get(task.name.rpartition("-")[2], result)
         if isinstance(outcome, Exception):
             raise outcome
@@ -162,7 +162,7 @@ def test_retention_reports_the_backups_that_restic_forget_removed_before_it_time
 
 @pytest.mark.parametrize(
     "result",
-    [JobResult(0, "unable to remove data/1a from the repository", 0.0), JobResult(1, "Fatal: x", 0.0)],
+    [JobResult(0, "unable to remove data/1a from the repository"), JobResult(1, "Fatal: x")],
 )
 def test_restic_prune_repacks_nothing_if_pack_files_cannot_be_deleted(
     result: JobResult, monkeypatch: pytest.MonkeyPatch
@@ -177,7 +177,7 @@ def test_restic_prune_repacks_nothing_if_pack_files_cannot_be_deleted(
 def test_retention_reports_no_removed_backup_when_a_restic_listing_has_no_output(
     job: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    repository = Repository({"a data", "b data"}, outcomes={job: JobResult(0, "", 0.0)})
+    repository = Repository({"a data", "b data"}, outcomes={job: JobResult(0, "")})
     removed, warning = apply_retention(repository, monkeypatch)
     assert removed == [] and warning and repository.count("prune") == 0
 
@@ -185,7 +185,7 @@ def test_retention_reports_no_removed_backup_when_a_restic_listing_has_no_output
 def test_retention_forgets_nothing_if_restic_lock_files_cannot_be_deleted(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    repository = Repository(outcomes={"list": JobResult(0, "[]\nerror while unlocking: Access Denied", 0.0)})
+    repository = Repository(outcomes={"list": JobResult(0, "[]\nerror while unlocking: Access Denied")})
     removed, warning = apply_retention(repository, monkeypatch)
     assert removed == [] and "locks/" in warning and len(repository.commands) == 1
 

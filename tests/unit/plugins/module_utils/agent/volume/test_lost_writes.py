@@ -8,7 +8,11 @@ import signal
 import socket
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.broker_volume import START_KEY
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.broker_volume import (
+    HELD,
+    HOLD_KEY,
+    START_KEY,
+)
 
 from tests.integration.support.eventually import wait_until
 
@@ -36,6 +40,17 @@ def test_broker_start_checks_consumer_offsets_only_if_its_volume_may_have_lost_w
     assert not world.restart(), "the server has stopped cleanly"
     world.replace_pod()
     assert world.restart(), "the volume's record is from an earlier start, as in a restored snapshot"
+
+
+def test_held_broker_starts_its_server_but_fails_the_startup_probe_until_the_hold_ends(world):
+    world.keys[HOLD_KEY] = HELD.encode()
+    with world.start():
+        world.wait_for_start()
+        wait_until(lambda: "a restore" in world.agent.get("/started")[1])
+        world.wait_for_syncs()
+        assert world.agent.get("/started")[0] != 200
+        world.keys[HOLD_KEY] = b"open"
+        world.wait_until_admitted()
 
 
 def test_token_and_clean_stop_marker_have_the_format_of_release_0_6_0_in_both_directions(world):

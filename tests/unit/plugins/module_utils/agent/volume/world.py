@@ -75,7 +75,9 @@ class World:
             ),
             "GetOffsetData": self.read_offsets,
             "SaveOffsetData": self.save_offset,
-            "Get": lambda _body: build_reply(encode_field(1, self.keys[START_KEY])),
+            "Get": lambda body: build_reply(
+                encode_field(1, self.keys.get(decode_protobuf_fields(body[5:])[1].decode(), b""))
+            ),
             "Set": self.store_key,
         }
         private.replies |= {"QueryReplicaLeo": self.read_end, "UpdateCache": self.update_cache}

@@ -130,12 +130,14 @@ class FakeKvClient:
 
 
 def verify_restored_members(
-    monkeypatch: pytest.MonkeyPatch, records: RecordLists, manifest: Manifest
+    monkeypatch: pytest.MonkeyPatch, records: RecordLists, manifest: Manifest, earlier_test_write: str = ""
 ) -> tuple[list[str], FakeKvClient]:
     """Verify restored members that all have these records. Return the failure codes and the client."""
     monkeypatch.setattr(record_check, "read_member_records", lambda *_args: records)
     full_manifest = replace(manifest, fence={"g": 100}, canary=Marker("canary", "b"))
     kv_client = FakeKvClient()
+    if earlier_test_write:
+        kv_client.written[observe.TEST_WRITE_KEY] = earlier_test_write
     parts: dict[str, t.Any] = {
         "kube": None,
         "cluster_observer": HealthyClusterObserver(),
@@ -145,6 +147,15 @@ def verify_restored_members(
         **parts, health_limits=LIMITS, manifest=full_manifest, signer=JournalSigner("ns", "pc")
     )
     return [r.code for r in observer._find_verification_failures(NEW_JOURNAL, full_manifest)], kv_client
+
+
+@pytest.mark.parametrize("run, codes", [(NEW_JOURNAL.run, []), ("another restore", ["content_lost"] * 3)])
+def test_continued_restore_accepts_records_that_the_held_broker_has_deleted_since_the_comparison(
+    monkeypatch, run, codes
+):
+    assert (
+        verify_restored_members(monkeypatch, build_record_lists(w="abc"), build_manifest(), run)[0] == codes
+    )
 
 
 def test_restore_sends_its_test_write_only_after_the_record_comparison_passes(
