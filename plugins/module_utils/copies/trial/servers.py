@@ -80,8 +80,7 @@ class Servers:
     superuser: Login = field(default_factory=lambda: Login("placement-center-trial", secrets.token_hex(16)))
     pods: dict[int, Object] = field(default_factory=dict)  # by node id
     _planned_restarts: dict[int, int] = field(default_factory=dict)
-    _is_exit_forbidden: bool = False
-    _max_crashes: int = MAX_CRASHES
+    _allowed_exits: int = MAX_CRASHES
 
     @property
     def namespace(self) -> str:
@@ -166,7 +165,6 @@ class Servers:
         self._refresh()
         statuses = {node_id: self.get_status(node_id) for node_id in node_ids}
         for node_id, status in statuses.items():
-            self._planned_restarts[node_id] = status["restartCount"] + 1
             containers = [
                 each | {"image": image} if each["name"] == status["name"] else each
                 for each in self.pods[node_id]["spec"]["containers"]
@@ -178,6 +176,10 @@ class Servers:
             self.kube.merge_patch("Pod", self.namespace, self.get_pod_name(node_id), patch)
         for node_id, status in statuses.items():
             self._wait_for_new_container(node_id, status.get("containerID"))
+        if len(node_ids) > 1:  # until now, a new server may have exited because it met an old one
+            self._forget_exits(node_ids)
+        else:
+            self._planned_restarts |= {key: each["restartCount"] + 1 for key, each in statuses.items()}
 
     def restart(self, image: str, *node_ids: int, seconds: float = CHECK_SECONDS) -> None:
         """Give these servers an image at once, and wait until they have started."""
@@ -190,7 +192,7 @@ class Servers:
         A server reads the other nodes' records only at its start, and skips those of another format. So it
         knows all of its peers only from its second start.
         """
-        self._max_crashes = 1  # only for a server that starts before an old one has stopped
+        self._allowed_exits = 1  # only for a server that started before the last old one had stopped
         self.switch_image(image, *self.pods)
         self.wait_until_started(*self.member_ids, seconds=seconds)
         member = self.member_ids[0]
@@ -201,12 +203,12 @@ class Servers:
     def forbidding_exits(self) -> t.Iterator[None]:
         """Fail at the first exit during a ``with`` block. That is right only while a quorum keeps running."""
         self._refresh()
-        self._planned_restarts = {node_id: self.get_status(node_id)["restartCount"] for node_id in self.pods}
-        self._is_exit_forbidden = True
+        self._forget_exits(self.pods)
+        allowed_exits, self._allowed_exits = self._allowed_exits, 0
         try:
             yield
         finally:
-            self._is_exit_forbidden = False
+            self._allowed_exits = allowed_exits
 
     def wait_until_started(self, *node_ids: int, seconds: float = CHECK_SECONDS) -> None:
         """Wait until the startup probes of these servers have passed."""
@@ -249,6 +251,9 @@ class Servers:
         cause = waiting.get("message") or helper_pods.explain_failure(self.kube, self.pods[node_id])
         raise TrialBlocked(f"Pod {self.get_pod_name(node_id)} did not start: {cause}")
 
+    def _forget_exits(self, node_ids: t.Iterable[int]) -> None:
+        self._planned_restarts |= {node_id: self.get_status(node_id)["restartCount"] for node_id in node_ids}
+
     def _refresh(self) -> None:
         self._update_pods(self.waiter.retry(lambda: self.kube.list_objects("Pod", self.namespace).items))
 
@@ -265,7 +270,7 @@ class Servers:
             if OOM_KILLED in last_exit:
                 raise TrialBlocked(f"In pod {self.get_pod_name(node_id)}, {last_exit}")
             restarts = status.get("restartCount", 0) - self._planned_restarts.get(node_id, 0)
-            has_stopped = "running" not in status.get("state", {})
-            has_exited = restarts > 0 or (restarts == 0 and "terminated" in status.get("state", {}))
-            if (has_exited and self._is_exit_forbidden) or (restarts >= self._max_crashes and has_stopped):
+            state = status.get("state", {})
+            has_stopped = "terminated" in state or (restarts > 0 and "running" not in state)
+            if restarts + has_stopped > self._allowed_exits:
                 raise ServerExited(last_exit or "the server kept exiting")

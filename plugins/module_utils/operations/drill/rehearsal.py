@@ -90,18 +90,17 @@ def _upgrade(
 ) -> None:
     """Give the image to each member and then to the broker, or to all at once, and repeat the checks."""
     order = (*reversed(servers.member_ids), *servers.pods.keys() & {BROKER_ID})
-    outdated = [node_id for node_id in order if servers.get_container(node_id)["image"] != image]
     try:
         sample = samples.store(servers) if BROKER_ID in servers.pods else None
-        for node_ids in [outdated] if is_offline else [[node_id] for node_id in outdated]:
-            tester.log(
-                f"upgrading test pod {', '.join(map(servers.get_pod_name, node_ids))} to image {image}"
-            )
-            if is_offline:
-                servers.restart_all_twice(image, tester.waiter.timeout_seconds)
-            else:
-                servers.restart(image, *node_ids, seconds=tester.waiter.timeout_seconds)
+        if is_offline:
+            tester.log(f"upgrading all test pods to image {image}")
+            servers.restart_all_twice(image, tester.waiter.timeout_seconds)
             tester.verify_members_again()
+        else:
+            for node_id in (each for each in order if servers.get_container(each)["image"] != image):
+                tester.log(f"upgrading test pod {servers.get_pod_name(node_id)} to image {image}")
+                servers.restart(image, node_id, seconds=tester.waiter.timeout_seconds)
+                tester.verify_members_again()
         if sample:
             if count and not broker.count_readable_topics(servers, topics):
                 raise CheckFailed(f"the stored messages of all {count} sampled topic(s) were lost")

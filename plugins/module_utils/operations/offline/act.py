@@ -113,7 +113,7 @@ class Executor:
         ctx, record = self._ctx, self.record
         manifest = self._read_manifest(record.backup)
         ctx.log(f"starting all members with image {record.image}")
-        self._stop_broker()
+        self._stop_broker()  # a killed run may have started it
         other_operations.start_members(ctx)
         if decide.members_may_store_messages(manifest.shards):  # see ``Servers.restart_all_twice``
             ctx.log("restarting all members, so that their storage engines find each other")
