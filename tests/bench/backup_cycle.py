@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Benchmark whole runs of ``backup`` and ``restore`` on a real server, against release 0.6.0.
+"""Benchmark whole runs of ``backup`` and ``restore`` on a real server, against the last release.
 
 The environment selects the server (``SERVER``), and the write-ahead files of an aged server (``GIB``).
 """
@@ -8,33 +8,27 @@ The environment selects the server (``SERVER``), and the write-ahead files of an
 from __future__ import annotations
 
 import contextlib
-import itertools
 import os
 import pathlib
 import re
-import socket
 import statistics
 import tempfile
 import time
 import typing as t
-from concurrent.futures import ThreadPoolExecutor
 
 from testbed.paths import LOGS_DIR
-from tests.bench import clients
 from tests.bench.aged_operations import AgedCluster
 from tests.bench.aged_usage import GIB, PODS, Sampler
 from tests.bench.backup import BACKUP_ARGUMENTS, time_restic_pod
 from tests.bench.deploy import delete_namespace
 from tests.bench.report import check_at_most, check_strictly, report_ratio, report_result
+from tests.bench.side_by_side import BASELINE, deploy_servers, install_both_releases, time_outage
 from tests.integration.broker.support import assert_messages_kept, create_key_file, publish_messages
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
-from tests.integration.support.playbooks import backup_runs, playbook_runs, releases
+from tests.integration.support.playbooks import backup_runs, playbook_runs
 from tests.integration.support.services.s3 import S3
 from tests.real.support.broker import POD, ManagedBroker
-from tests.real.support.members import RealCluster
-from tests.real.support.raw_mqtt import PORT
 
-BASELINE = "release 0.7.0"
 MAX_RESTIC_RATIOS = {
     "the second restic backup of a new cluster": 0.6,
     "the clients' outage while it is restored in place": 0.5,
@@ -43,29 +37,6 @@ MAX_RESTIC_RATIOS = {
 MAX_GAP_SECONDS = 3
 CSI_DRIVER_LOG = LOGS_DIR / "csi-driver-ebs.csi.aws.com.log"
 FREEZE_PATTERN = re.compile(r"thawed .* frozen=(?:(\d+)m(?=\d))?([\d.]+)(m?s)$", re.MULTILINE)
-# The defaults with a fifth of their CPU requests, so that the servers fit on one node with two cores.
-RESOURCES: Object = {
-    "pc_resources": {"requests": {"cpu": "100m", "memory": "1Gi"}, "limits": {"cpu": "1", "memory": "3Gi"}},
-    "pc_broker_resources": {"requests": {"cpu": "20m", "memory": "1Gi"}, "limits": {"memory": "3Gi"}},
-}
-
-
-@contextlib.contextmanager
-def _install_both_releases() -> t.Iterator[tuple[dict[str, str], dict[str, str]]]:
-    """Yield the environments of this checkout and of the baseline. Both start Ansible in the same way."""
-    with tempfile.TemporaryDirectory() as folder:
-        current = {"ANSIBLE_COLLECTIONS_PATH": os.environ["ANSIBLE_COLLECTIONS_PATH"]}
-        yield current, releases.install_release(releases.EIGHTH, pathlib.Path(folder))
-
-
-def _deploy_servers(namespace: str, env: dict[str, str]) -> RealCluster:
-    """Return a new cluster whose broker has some messages."""
-    cluster = RealCluster.for_server(clients.import_server(), namespace)
-    cluster.env = env
-    for playbook in ("deploy", "broker"):
-        cluster.play_successfully(playbook, quick=False, **RESOURCES)
-    publish_messages(cluster, ManagedBroker(cluster))
-    return cluster
 
 
 def _time_verified_backup(cluster: Cluster, **variables: t.Any) -> tuple[float, Object]:
@@ -80,7 +51,7 @@ def _time_verified_backup(cluster: Cluster, **variables: t.Any) -> tuple[float, 
 def measure_restic_cycle(namespace: str, rounds: int) -> t.Iterator[bool]:
     """Let each release in turn back up a new cluster to S3, and restore it in place and after a loss."""
     with contextlib.ExitStack() as stack:
-        environments = stack.enter_context(_install_both_releases())
+        environments = stack.enter_context(install_both_releases())
         key_file = create_key_file(pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory())))
         kubectl("create", "namespace", namespace)
         s3 = S3(Cluster(namespace), "5Gi")
@@ -103,9 +74,8 @@ def _time_restic_cycle(
     """Return the seconds in ``MAX_RESTIC_RATIOS``, and if requested, those of restic by hand."""
     repository = f"{s3.backup_variables['pc_backup_repository']}-{namespace}"
     variables = {"pc_backup_repository": repository, **key_file}
-    delete_namespace(namespace)
-    try:
-        cluster = _deploy_servers(namespace, env)
+    with deploy_servers(namespace, env) as (cluster, _seconds):
+        publish_messages(cluster, ManagedBroker(cluster))
         s3.apply_credentials(cluster=cluster)
         _time_verified_backup(cluster, pc_backup_method="restic", **variables)  # creates the repository
         backup_seconds, backup = _time_verified_backup(cluster, pc_backup_method="restic", **variables)
@@ -122,24 +92,8 @@ def _time_restic_cycle(
         cluster.play_successfully("restore", quick=False, **confirmed, **variables)
         assert_messages_kept(ManagedBroker(cluster))
         seconds = [backup_seconds, outage_seconds, time.monotonic() - start, *by_hand]
-    finally:
-        delete_namespace(namespace)
     print(f"{namespace}: {', '.join(f'{each:.1f} s' for each in seconds)}", flush=True)
     return seconds
-
-
-def time_outage(cluster: Cluster, operate: t.Callable[[], object]) -> float:
-    """Return the longest time during an operation in which the broker's Service accepts no connection."""
-    address = (cluster.get("service", "broker")["spec"]["clusterIP"], PORT)
-    accepted_at = [time.monotonic()]
-    with ThreadPoolExecutor(1) as pool:
-        operation = pool.submit(operate)
-        while not operation.done():
-            with contextlib.suppress(OSError), socket.create_connection(address, timeout=1):
-                accepted_at.append(time.monotonic())
-            time.sleep(0.2)
-    operation.result()
-    return max(later - earlier for earlier, later in itertools.pairwise([*accepted_at, time.monotonic()]))
 
 
 def _time_restic_by_hand(cluster: Cluster, repository: str) -> tuple[float, float]:
@@ -159,14 +113,14 @@ def measure_aged_backup(namespace: str, rounds: int) -> t.Iterator[bool]:
     """Back up an aged cluster while sensors publish, and compare their gap with the CSI driver's freeze."""
     playbook_runs.TIMEOUT_SECONDS = 3600
     for _round in range(rounds):
-        delete_namespace(namespace)
-        cluster = _deploy_servers(namespace, {})
-        aged = AgedCluster(cluster, Sampler(cluster), int(float(os.environ.get("GIB", "1")) * GIB))
-        aged.age(*PODS)
-        earlier_count = len(list_freeze_seconds())
-        with aged.start_sensors() as sensors:
-            seconds, backup = _time_verified_backup(cluster)
-            figures = sensors.measure()
+        with deploy_servers(namespace, {}) as (cluster, _seconds):
+            publish_messages(cluster, ManagedBroker(cluster))
+            aged = AgedCluster(cluster, Sampler(cluster), int(float(os.environ.get("GIB", "1")) * GIB))
+            aged.age(*PODS)
+            earlier_count = len(list_freeze_seconds())
+            with aged.start_sensors() as sensors:
+                seconds, backup = _time_verified_backup(cluster)
+                figures = sensors.measure()
         yield report_result(
             f"backup of {backup['bytes'] / GIB:.1f} GiB in {seconds:.0f} s: {figures}; the CSI driver froze a"
             f" volume for {max(list_freeze_seconds()[earlier_count:], default=0):.1f} s",
