@@ -9,6 +9,7 @@ minor_changes:
 bugfixes:
   - Helper pods wait for a node that an autoscaler is adding, so the first ``deploy`` works on GKE Autopilot, EKS Auto Mode and Karpenter.
   - On a cluster that prefers IPv6, ``deploy`` fails at once with ``ip_family_unsupported``.
+  - The rollback of a restore starts the broker also if the members need more than 15 seconds to start.
   - A move opens its repository before it stops the broker.
   - A test server, restic or rclone that crashes is reported with its signal and its error, and not as a damaged volume.
 security_fixes:

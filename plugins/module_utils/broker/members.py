@@ -4,12 +4,13 @@
 
 from __future__ import annotations
 
+import time
 import typing as t
 
 from ..base.aliases import Object
 from ..base.errors import Refused
 from ..base.timing import STUCK_TIMEOUT_SECONDS
-from ..base.wait import describe_wait_by_reasons, poll_until_timeout
+from ..base.wait import StuckDetector, describe_wait_by_reasons, poll_until_timeout
 from ..cluster import evaluation, shard_loss
 from ..cluster.image_facts import ImageFacts
 from ..cluster.model import Observation
@@ -55,10 +56,18 @@ def build_members(observer: Observer, observation: Observation, statefulset: Obj
     return Members(spec, statefulset, MqttClient(observer.kube, observer.namespace, profile, pods))
 
 
+def summarize_standstill(observation: Observation) -> str:
+    """Return an empty string while a member is starting, and otherwise a text that changes with the pods."""
+    pods = [(member.pod, member.raft) for member in observation.members if member.pod]
+    is_starting = any(not (pod.ready or pod.problem_code or pod.restart_count or raft) for pod, raft in pods)
+    return "" if is_starting else f"{len(pods)} pods"
+
+
 def read_members(ctx: ModuleContext, must_be_healthy: bool = True) -> Members:
     """Return the members, which must at least accept writes.
 
     :raises Refused: the profile has no brokers, or the cluster is still not usable after a short wait.
+        If a quorum is enough, the wait lasts while members are starting.
     """
     statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
     profile = ctx.choose_server_profile(statefulset)
@@ -71,13 +80,17 @@ def read_members(ctx: ModuleContext, must_be_healthy: bool = True) -> Members:
             " your own Kubernetes manifests.",
         )
     observer = create_observer(ctx, profile)
-    for _attempt in poll_until_timeout(STUCK_TIMEOUT_SECONDS, 1.0):
+    is_stuck, started_at = StuckDetector(STUCK_TIMEOUT_SECONDS, summarize_standstill), time.monotonic()
+    timeout_seconds = STUCK_TIMEOUT_SECONDS if must_be_healthy else ctx.params.get("step_timeout", 0)
+    for _attempt in poll_until_timeout(max(timeout_seconds, STUCK_TIMEOUT_SECONDS), 1.0):
         observation = observer.observe()
         health = evaluation.evaluate_health(observation, build_health_limits(ctx, profile))
         accepts_writes = health.groups and all(group.writes_possible for group in health.groups)
         if health.healthy or (accepts_writes and not must_be_healthy):
             return build_members(observer, observation, statefulset)
         describe_wait_by_reasons(health.reasons)
+        if is_stuck(observation, time.monotonic() - started_at):
+            break
     reason = health.reasons[0]
     text = f"Cannot change the broker while the cluster is unhealthy. {reason.message}"
     raise Refused(reason.code, text, reason.format_hint())
