@@ -202,9 +202,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     LABELS_SPEC,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate.write_pause import (
-    end_write_pause_before,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.broker_step import (
     BROKER_STEP_SPEC,
 )
@@ -228,7 +225,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(end_write_pause_before(update_requested_members), SPEC)
+    run(update_requested_members, SPEC)
 
 
 if __name__ == "__main__":

@@ -139,9 +139,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.m
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import SEED_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
-from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate.write_pause import (
-    end_write_pause_before,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.gather.run import (
     GATHER_SPEC,
 )
@@ -164,7 +161,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(end_write_pause_before(recover_cluster), SPEC, needs=needs.for_volume_operation)
+    run(recover_cluster, SPEC, needs=needs.for_volume_operation)
 
 
 if __name__ == "__main__":

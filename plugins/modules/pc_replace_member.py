@@ -210,9 +210,6 @@ import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import SEED_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate.write_pause import (
-    end_write_pause_before,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.gather.run import (
     GATHER_SPEC,
     run_after_moving_leaders_if_needed,
@@ -235,7 +232,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(end_write_pause_before(lambda ctx: run_replacement(ctx, run_after_moving_leaders_if_needed)), SPEC)
+    run(lambda ctx: run_replacement(ctx, run_after_moving_leaders_if_needed), SPEC)
 
 
 if __name__ == "__main__":

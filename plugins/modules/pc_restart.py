@@ -147,9 +147,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     LABELS_SPEC,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate.write_pause import (
-    end_write_pause_before,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.drain import (
     restart_or_drain,
 )
@@ -169,7 +166,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(end_write_pause_before(restart_or_drain), SPEC)
+    run(restart_or_drain, SPEC)
 
 
 if __name__ == "__main__":

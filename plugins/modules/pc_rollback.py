@@ -134,9 +134,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     LABELS_SPEC,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate.write_pause import (
-    end_write_pause_before,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.rollback.run import (
     roll_back,
 )
@@ -160,7 +157,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(end_write_pause_before(roll_back), SPEC)
+    run(roll_back, SPEC)
 
 
 if __name__ == "__main__":

@@ -224,9 +224,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import MAX_LAG_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate.write_pause import (
-    end_write_pause_before,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.stage_run import (
     stage_pod_template,
 )
@@ -262,7 +259,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(end_write_pause_before(stage_pod_template), SPEC)
+    run(stage_pod_template, SPEC)
 
 
 if __name__ == "__main__":

@@ -9,7 +9,6 @@ import typing as t
 from ..base.aliases import Object
 from ..base.errors import PcError, Refused
 from ..cluster import broker_names
-from ..cluster.agent_status import build_volume_finding
 from ..cluster.history import check_unfinished_rollout, has_unfinished_rollout
 from ..cluster.managed_broker import Broker, find_managed_broker
 from ..cluster.model import Reason
@@ -20,8 +19,7 @@ from ..k8s.objects import get_annotations
 from ..render.broker.config import list_missing_defaults
 from ..render.probes import has_raft_probes
 from ..server import access_rules, engine_role
-from ..server.broker_volume import START_KEY, SYNC_STALLED, VOLUME_DELETED, is_volume_reported_as
-from ..server.command import has_agent, list_duties
+from ..server.command import list_duties
 from ..server.duties import ENGINE_ROLE, LOST_WRITES, TOPIC_REPAIR
 from ..server.mqtt_calls import MqttClient
 from ..server.mqtt_records import PUBLISHED_LOGIN
@@ -130,16 +128,6 @@ def check_power_loss_protection(members: Members, broker: Broker) -> list[Reason
     )
     is_offered = members.image_facts.can_offer(broker.container["image"], LOST_WRITES)
     return [Reason("restarts_unprotected", text, hint=RESTART_HINT)] if is_offered else []
-
-
-def check_volume_state(mqtt: MqttClient, broker: Broker) -> Reason | None:
-    """Return what the script of release 0.6.0 reports: a deleted data folder, or syncs that stall."""
-    if not broker.is_ready or has_agent(broker.container) or LOST_WRITES not in list_duties(broker.container):
-        return None
-    values, pod = mqtt.list_values(START_KEY), broker_names.get_pod_name(broker.name)
-    if is_volume_reported_as("deleted", values):
-        return build_volume_finding(VOLUME_DELETED, pod)
-    return build_volume_finding(SYNC_STALLED, pod) if is_volume_reported_as("stalled", values) else None
 
 
 def check_topics_have_shards(

@@ -112,7 +112,7 @@ def parse_status_reply(pod_name: str, ordinal: int | None, body: bytes) -> list[
     return [_explain(pod_name, ordinal, duty, str(problem)) for duty, problem in duties.items() if problem]
 
 
-def build_volume_finding(code: str, pod_name: str, detail: str = "") -> Reason:
+def _build_volume_finding(code: str, pod_name: str, detail: str = "") -> Reason:
     """Return the finding for a state of a server's volume."""
     text = _TEXT_BY_CODE[code].format(pod=pod_name, detail=format_safe_excerpt(detail))
     return Reason(code, text, hint=_HINT_BY_CODE.get(code, ""))
@@ -121,7 +121,7 @@ def build_volume_finding(code: str, pod_name: str, detail: str = "") -> Reason:
 def _explain(pod_name: str, ordinal: int | None, duty: str, problem: str) -> Reason:
     code, _colon, detail = problem.partition(": ")
     if code == SYNC_STALLED or (ordinal is None and code in _TEXT_BY_CODE):
-        return replace(build_volume_finding(code, pod_name, detail), member=ordinal)
+        return replace(_build_volume_finding(code, pod_name, detail), member=ordinal)
     if ordinal is not None and (groups := missing_records.parse_problem(problem)):
         return explain_damaged_groups(ordinal, groups)
     text = (

@@ -64,12 +64,6 @@ def is_purge_pending(observation: Observation) -> bool:
     )
 
 
-def may_have_failed(member: Member) -> bool:
-    """Return whether a member has the hold, but only recent snapshots. Those may also predate the hold."""
-    delays = [(view.applied or 0) - view.snapshot for view in (member.raft or {}).values() if view.snapshot]
-    return bool(member.pod and member.pod.has_log_hold and delays and max(delays) < MIN_DELAYED_ENTRIES)
-
-
 def describe_for_plan(observation: Observation) -> list[str]:
     """Return the notes that say to which raft groups the write rate limit of a plan applies."""
     if not (observation.sts and observation.sts.has_log_hold):

@@ -230,7 +230,7 @@ def list_pods_left_unscheduled(pods: t.Collection[Object], statefulset_name: str
         name
         for pod in pods
         if (name := pod["metadata"]["name"]).rpartition("-")[0] == statefulset_name
-        and not any(is_blocking_pod(other, name) for other in pods)
+        and not any(_is_blocking_pod(other, name) for other in pods)
         and any(
             BLOCKED_BY_OTHER_POD in condition.get("message", "")
             for condition in pod.get("status", {}).get("conditions", ())
@@ -238,7 +238,7 @@ def list_pods_left_unscheduled(pods: t.Collection[Object], statefulset_name: str
     ]
 
 
-def is_blocking_pod(blocker: Object, pod_name: str) -> bool:
+def _is_blocking_pod(blocker: Object, pod_name: str) -> bool:
     """Return whether ``blocker`` may keep the pod with this name from being scheduled.
 
     A blocker that has ended counts too, because some schedulers retry the blocked pod only minutes later.

@@ -13,8 +13,8 @@ argument_specs:
         Until the replacement has finished, health checks report C(replacement_unfinished), and no update can start. The old volume
         is kept.
       - >-
-        If the role is interrupted, run it again to continue. The result is in the variable C(replace_member_result), and also
-        in C(replace_member_replaced). Its key C(kept) has the command that deletes the old volume.
+        If the role is interrupted, run it again to continue. The result is in the variable C(replace_member_result). Its key C(kept)
+        has the command that deletes the old volume.
     options:
       replace_member_namespace:
         description: Namespace of the cluster.

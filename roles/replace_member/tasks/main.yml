@@ -27,10 +27,6 @@
         receipt_dest: "{{ replace_member_receipt_dest | default(omit) }}"
       register: replace_member_result
   always:
-    - name: Also save the result under its former variable name
-      ansible.builtin.set_fact:
-        replace_member_replaced: "{{ replace_member_result | default({}) }}"
-
     - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false

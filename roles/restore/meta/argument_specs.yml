@@ -10,8 +10,7 @@ argument_specs:
         Fills and verifies new volumes before it stops the members. Missing objects are recreated from the backup, so the role
         also restores into an empty namespace.
       - Without both confirmations, the role only reports its plan and the data that would be lost.
-      - >-
-        If the role is interrupted, run it again to continue. The result is in the variable C(restore_result), and also in C(restore_restored).
+      - If the role is interrupted, run it again to continue. The result is in the variable C(restore_result).
     options:
       restore_namespace:
         description: Namespace of the cluster.

@@ -52,7 +52,7 @@
             label: "{{ restore_step.0 }}"
           vars:
             restore_steps: >-
-              {{ ['record']
+              {{ ['reset']
                  + (['wait'] if restore_result.members | default(0) > 0 else [])
                  + (['backup'] if restore_backs_up else []) }}
   always:

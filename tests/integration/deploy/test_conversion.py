@@ -31,7 +31,6 @@ from tests.integration.support.members.messages import call_grpc, encode_field
 from tests.integration.support.playbooks import killed_runs, releases, upgrade_runs
 from tests.integration.support.playbooks.backup_runs import RESTIC, create_backup, create_repository
 from tests.integration.support.playbooks.health_cases import read_member_ip
-from tests.integration.support.playbooks.replace_runs import NO_SNAPSHOTS, read_replace_phase
 from tests.integration.support.playbooks.restore_runs import read_journal, start_restore
 from tests.integration.support.playbooks.upgrade_runs import read_annotation, read_member_versions
 from tests.real.support.broker import ManagedBroker
@@ -214,20 +213,3 @@ def test_operations_that_0_6_0_left_unfinished_end_without_a_conversion(cluster,
     kubectl("annotate", "statefulset", NAME, "-n", cluster.namespace, "--overwrite", f"{LAYOUT}=2")
     for playbook in ("deploy", "upgrade", "rollback", "pause", "backup"):
         assert_refused_before_any_write(cluster, playbook, "format_newer")
-
-
-def test_write_pause_that_a_killed_replacement_of_0_6_0_has_left_is_ended(members, tmp_path):
-    """The stopped member has the higher ordinal, so the controller does not create its pod."""
-    members.env = releases.install_release(releases.SEVENTH, tmp_path)
-    members.play_successfully("deploy", pc_log_hold=False, **{**NO_SNAPSHOTS, "pc_storage_size": "128Mi"})
-    source_uid = upgrade_runs.read_pod_uid(members, 3)
-    replacement = {"pc_ordinal": 2, "pc_discard": f"{NAME}-2", "pc_seed_from": 3}
-    run = members.start_playbook("replace_member", pc_pause_writes=900, **replacement)
-    run.wait_until(lambda: source_uid not in read_pod_uids(members).values(), "the write pause", 300)
-    run.kill()
-    kubectl("delete", "pod", f"{NAME}-3", "-n", members.namespace, "--ignore-not-found")
-
-    members.env = {}
-    members.play_successfully("replace_member", **replacement)
-    assert read_replace_phase(members) == "done" and not members.find("pod", f"{NAME}-seed-hold")
-    members.wait_until_healthy()

@@ -39,7 +39,6 @@ from ...k8s.statefulset_patch import set_annotations
 from ...k8s.tested_versions import warn_if_kubernetes_too_old
 from ...migrate import agent_update, layout_1, stamp, storage_class
 from ...migrate.conversion import Conversion, ConversionEnd, finish_conversion, plan_conversion
-from ...migrate.write_pause import end_write_pause
 from ...render import (
     active_config,
     admin_credentials,
@@ -161,7 +160,6 @@ class Deployment(Operation):
     def act(self) -> Object:
         """Write the planned objects, start the members of a new cluster, and test the NetworkPolicy."""
         ctx, deploy_plan = self.ctx, self.deploy_plan
-        self.changed = deploy_plan.conversion.is_due and end_write_pause(ctx)
         _apply_plan(ctx, deploy_plan)
         revive_actions = _replace_stuck_pods_and_undo_scale_in(ctx, deploy_plan)
         with report_changed_on_error(
@@ -195,7 +193,6 @@ def _has_objects_to_write(ctx: ModuleContext, deploy_plan: DeployPlan) -> bool:
 
 def _preview(ctx: ModuleContext, deploy_plan: DeployPlan) -> Object:
     """Return the result of check mode."""
-    has_pause = deploy_plan.conversion.is_due and end_write_pause(ctx)
     change = deploy_plan.deferred_template_change
     if ctx.params["statefulset"] and deploy_plan.facts.is_first_start:
         _test_first_image(ctx, deploy_plan, deploy_plan.statefulset_change)
@@ -207,7 +204,7 @@ def _preview(ctx: ModuleContext, deploy_plan: DeployPlan) -> Object:
         result["summary"] += f" {_describe_update(ctx, change.current, change.dry_run_result, objects)}"
     if network_steps := enforcement_steps.check_after_writes(ctx, deploy_plan.facts):
         result["summary"] += f" A real run would {network_steps[0]}."
-    return _continue_conversion(ctx, deploy_plan, {**result, "changed": result["changed"] or has_pause})
+    return _continue_conversion(ctx, deploy_plan, result)
 
 
 def _continue_conversion(ctx: ModuleContext, deploy_plan: DeployPlan, result: Object) -> Object:

@@ -116,15 +116,13 @@ def _check_through_members(
     shards: t.Sequence[Shard] | None,
 ) -> MqttStatus:
     """Return the findings that need the members' records. If no member answers, the health checks say why."""
-    mqtt, warnings, problems = members.mqtt, list[Reason](), list[Reason]()
+    mqtt, warnings = members.mqtt, list[Reason]()
     if not mqtt.pods:
         return MqttStatus([], [])
     try:
         warnings += findings.check_broker_count(mqtt)
         warnings += findings.check_published_password(mqtt)
         warnings += findings.check_access_rules(mqtt)
-        if broker and (finding := findings.check_volume_state(mqtt, broker)):
-            (warnings if finding.code == "sync_stalled" else problems).append(finding)
         if broker or mqtt.list_brokers():
             shards = shards or list_shards(mqtt)
             warnings += _check_broker_settings(ctx, members, broker, shards) if broker else []
@@ -136,7 +134,7 @@ def _check_through_members(
     warnings += message_risk.check_failed_writes(failed_writes, "since it started")
     if broker and failed_writes is None:
         warnings.append(_explain_unknown_count(broker))
-    status, probe = MqttStatus(warnings, problems, failed_writes=failed_writes), None
+    status, probe = MqttStatus(warnings, [], failed_writes=failed_writes), None
     if ctx.params["probe"] and not ctx.check_mode:
         probe, reason = _run_probe(ctx, observation, mqtt)
         status.problems.extend([reason] if reason else [])

@@ -35,7 +35,6 @@ from ...render.active_config import read_broker_connection_info, read_pod_templa
 from ...server.profiles import PROFILES
 from ...server.shards import Shard, has_message_storage
 from .causes import explain_health_problems
-from .log_hold import check_scripts_started
 
 ObservedHealth = tuple[Observation, Health]
 MAX_SHARDS_MEASURED = 64  # one request each; enough for the system topics
@@ -201,7 +200,6 @@ def _explain_and_report(
         warnings += node_address.list_unsafe_restart_warnings(observer.profile, config, bool(single_copies))
         warnings += list_client_stall_warnings(observation, observer.profile)
         warnings += held_logs.list_status_warnings(observation, observer.profile)
-        warnings += check_scripts_started(observer, observation)
         warnings += check_network_policy(ctx.kube, statefulset, observation)
         warnings += stamp.check_layout(statefulset) if params["protection"] else []
         if single_copies == [] and message_placement.has_duty(observer.profile, statefulset):

@@ -67,18 +67,6 @@ def test_write_rate_check_reports_a_raft_groups_steady_high_rate_despite_a_burst
     assert content.is_write_rate_persistently_high(write_rate, snapshots, 8)
 
 
-@pytest.mark.parametrize(
-    "snapshot, has_hold, expected", [(8950, True, True), (8000, True, False), (8950, False, False)]
-)
-def test_raft_log_hold_is_suspected_to_have_failed_only_if_its_member_took_a_recent_snapshot(
-    snapshot, has_hold, expected
-):
-    assert (
-        held_logs.may_have_failed(build_member(build_observation_at(0, 9000).members[0], snapshot, has_hold))
-        == expected
-    )
-
-
 @pytest.mark.parametrize("has_hold", [True, False])
 def test_raft_log_purge_counts_as_pending_after_an_old_snapshot_only_if_the_log_hold_is_installed(has_hold):
     observation = build_observation_at(0, 9000)
