@@ -12,10 +12,11 @@ from __future__ import annotations
 import argparse
 import sys
 import typing as t
+from collections.abc import Sequence
 
 
 def parse_without_help_options(
-    parser: argparse.ArgumentParser, args: t.Sequence[str] | None = None, namespace: t.Any = None
+    parser: argparse.ArgumentParser, args: Sequence[str] | None = None, namespace: t.Any = None
 ) -> t.Any:
     """Parse the known arguments, except for the help options, which the client handles itself."""
     remaining = [arg for arg in (sys.argv[1:] if args is None else args) if arg not in ("-h", "--help")]

@@ -11,6 +11,7 @@ import functools
 import json
 import os
 import typing as t
+from collections.abc import Mapping
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
@@ -77,13 +78,11 @@ class ActionModule(module_start.LaunchingAction, pc_variables.ActionModule):
             return terminal.shorten_failure_output(self._task, result, "The fleet check")
         return result
 
-    def _read_shared_options(self, task_vars: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    def _read_shared_options(self, task_vars: Mapping[str, t.Any]) -> dict[str, t.Any]:
         """Return no options, because one host's connection must not apply to the other hosts."""
         return {}
 
-    def _read_clusters(
-        self, task_vars: t.Mapping[str, t.Any], is_own_playbook: bool
-    ) -> list[dict[str, t.Any]]:
+    def _read_clusters(self, task_vars: Mapping[str, t.Any], is_own_playbook: bool) -> list[dict[str, t.Any]]:
         """Return the module's ``clusters`` option. A host with invalid variables gets an ``error``."""
         manager = self._task.get_play().get_variable_manager()
         hosts = list(task_vars["ansible_play_batch"])
@@ -153,7 +152,7 @@ def _find_root_cause(error: AnsibleError) -> str:
     return str(error)
 
 
-def _print_result(result: t.Mapping[str, t.Any], output_format: str) -> None:
+def _print_result(result: Mapping[str, t.Any], output_format: str) -> None:
     if output_format == "json":
         document = {key: result[key] for key in ("healthy", "summary", "clusters")}
         terminal.print_document(json.dumps(document, indent=2))

@@ -9,6 +9,7 @@ import dataclasses
 import functools
 import os
 import typing as t
+from collections.abc import Iterator, Mapping
 
 from ansible import constants, context
 from ansible.parsing.splitter import parse_kv
@@ -110,7 +111,7 @@ class ActionModule(ActionBase):
         return result
 
     def _build_cluster_arguments(
-        self, options: t.Mapping[str, t.Any], variables: t.Mapping[str, t.Any]
+        self, options: Mapping[str, t.Any], variables: Mapping[str, t.Any]
     ) -> commands.ClusterArguments:
         selectors = {f"pc_{name}": str(options[name]) for name in ("namespace", "name") if options[name]}
         connection = self._describe_connection(options["operation"], variables)
@@ -146,7 +147,7 @@ class ActionModule(ActionBase):
         return dataclasses.replace(target, implied_names=find_implied_selectors(target, variables))
 
     def _describe_connection(
-        self, operation: str, variables: t.Mapping[str, t.Any]
+        self, operation: str, variables: Mapping[str, t.Any]
     ) -> run_arguments.Connection:
         """Return the connection that the collection's modules get in this play."""
         task_environment: dict[str, t.Any] = {}
@@ -166,7 +167,7 @@ class ActionModule(ActionBase):
             defaults["kubeconfig"] = vault_file or defaults["kubeconfig"]
         return run_arguments.describe_connection(defaults, environment)
 
-    def _read_extra_vars(self) -> t.Iterator[run_arguments.ExtraVar]:
+    def _read_extra_vars(self) -> Iterator[run_arguments.ExtraVar]:
         for argument in map(str, context.CLIARGS.get("extra_vars") or ()):
             if argument.startswith("@"):
                 can_be_read_again = os.path.isfile(argument[1:])  # a pipe cannot

@@ -9,6 +9,7 @@ import functools
 import os
 import pathlib
 import typing as t
+from collections.abc import Collection, Iterable, Mapping
 
 from ansible import context
 from ansible.errors import AnsibleError
@@ -110,7 +111,7 @@ class ActionModule(ActionBase):
     def _play_file(self) -> pathlib.Path:
         return pathlib.Path(self._task.get_play().get_path().rpartition(":")[0])
 
-    def _check_playbook_variables(self, variables: t.Mapping[str, t.Any], own: t.Collection[str]) -> None:
+    def _check_playbook_variables(self, variables: Mapping[str, t.Any], own: Collection[str]) -> None:
         """Check the ``pc_`` variables.
 
         :raises Refused: a variable is unknown or invalid, or is set where Ansible ignores it.
@@ -130,7 +131,7 @@ class ActionModule(ActionBase):
         )
 
     def _check_shared_values(
-        self, raw: t.Mapping[str, t.Any], evaluator: evaluation.Evaluator, read_names: t.Iterable[str]
+        self, raw: Mapping[str, t.Any], evaluator: evaluation.Evaluator, read_names: Iterable[str]
     ) -> list[Refused]:
         """Return an error for each ``pc_`` variable in ``raw`` that is unknown or invalid.
 
@@ -155,7 +156,7 @@ class ActionModule(ActionBase):
         ]
 
     def _collect_warnings(
-        self, variables: t.Mapping[str, t.Any], own: t.Collection[str]
+        self, variables: Mapping[str, t.Any], own: Collection[str]
     ) -> tuple[str, list[str]]:
         """Return why the run's target is ambiguous (empty if it is clear), and all warnings about variables.
 
@@ -170,7 +171,7 @@ class ActionModule(ActionBase):
         warnings += self._warn_about_variables_without_effect(variables, own)
         return ambiguous[0].warning if ambiguous else "", warnings
 
-    def _locate(self, given: t.Mapping[str, t.Any]) -> dict[str, str]:
+    def _locate(self, given: Mapping[str, t.Any]) -> dict[str, str]:
         """Return the file and line of each variable, or an empty string if they are unknown."""
         return {
             name: variable_sources.find_source(self._loader, name, value).location
@@ -178,7 +179,7 @@ class ActionModule(ActionBase):
         }
 
     def _warn_about_variables_without_effect(
-        self, variables: t.Mapping[str, t.Any], own: t.Collection[str]
+        self, variables: Mapping[str, t.Any], own: Collection[str]
     ) -> list[str]:
         """Return warnings about variables that the playbook does not use, and about stored confirmations."""
         playbook = find_started_playbook(context.CLIARGS.get("args") or ()).name
@@ -207,7 +208,7 @@ class ActionModule(ActionBase):
             )
         return warnings
 
-    def _check_role_variables(self, role: str, variables: t.Mapping[str, t.Any]) -> list[str]:
+    def _check_role_variables(self, role: str, variables: Mapping[str, t.Any]) -> list[str]:
         """Check the variables that a role reads, and return a warning for each unknown ``pc_`` variable.
 
         Ansible cannot validate durations, sizes and choices, because they have several spellings.
@@ -243,7 +244,7 @@ class ActionModule(ActionBase):
         return warnings
 
     def _check_shared_variables_of_role(
-        self, variables: t.Mapping[str, t.Any], evaluator: evaluation.Evaluator, read_names: set[str]
+        self, variables: Mapping[str, t.Any], evaluator: evaluation.Evaluator, read_names: set[str]
     ) -> list[str]:
         """Check the ``pc_`` variables that a role reads, and return a warning for each unknown name.
 
@@ -276,7 +277,7 @@ class ActionModule(ActionBase):
             Refused("bad_input", text, """Pass the value as JSON: -e '{"pc_env": {"A": "1", "B": "2"}}'""")
         ]
 
-    def _find_kubeconfig_context(self, variables: t.Mapping[str, t.Any]) -> str:
+    def _find_kubeconfig_context(self, variables: Mapping[str, t.Any]) -> str:
         """Return the current kubeconfig context, so that all later tasks use the same cluster.
 
         The result is empty if the user has set ``pc_context``, or if no context can be determined.
@@ -292,7 +293,7 @@ class ActionModule(ActionBase):
         return find_current_context(ansible_compat.remove_omitted(connection).get("kubeconfig"), os.environ)
 
     def _check_ignored_variables(
-        self, variables: t.Mapping[str, t.Any], known: variable_checks.Known
+        self, variables: Mapping[str, t.Any], known: variable_checks.Known
     ) -> list[Refused]:
         play = self._task.get_play()
         early = {*play.vars, *load_extra_vars(self._loader)}
@@ -314,12 +315,12 @@ class ActionModule(ActionBase):
         return ignored_variables.list_user_folders(self._loader, context.CLIARGS.get("args") or ())
 
 
-def _reject_huge_values(values: t.Mapping[str, t.Any]) -> None:
+def _reject_huge_values(values: Mapping[str, t.Any]) -> None:
     """Raise Refused if a variable is too large or nested too deeply for the other checks."""
     raise_first(check_sizes(values, "variable"))
     raise_first(variable_checks.check_nesting(values))
 
 
-def _hide_encrypted(given: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def _hide_encrypted(given: Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return the variables with a template in place of each inline vault value, so that checks skip it."""
     return dict(ansible_compat.replace_encrypted(given, lambda _value: "{{ encrypted }}"))

@@ -41,6 +41,7 @@ _value:
 """
 
 import typing as t
+from collections.abc import Callable, Mapping, Sequence
 
 from ansible.errors import AnsibleFilterError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
@@ -58,7 +59,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable
 
 def convert_to_canonical(value: t.Any, option: str) -> t.Any:
     """Return the value in its canonical spelling, or unchanged if it is unset."""
-    if not isinstance(value, (str, int, float, t.Sequence, t.Mapping)):  # null, or Ansible's omit
+    if not isinstance(value, (str, int, float, Sequence, Mapping)):  # null, or Ansible's omit
         return value
     try:
         return value if is_unset(value) else normalize_option(option, decrypt(value))
@@ -69,6 +70,6 @@ def convert_to_canonical(value: t.Any, option: str) -> t.Any:
 class FilterModule:
     """Registers the ``canonical`` filter with Ansible."""
 
-    def filters(self) -> dict[str, t.Callable[..., t.Any]]:
+    def filters(self) -> dict[str, Callable[..., t.Any]]:
         """Return a mapping from the filter name ``canonical`` to its function."""
         return {"canonical": convert_to_canonical}

@@ -43,6 +43,7 @@ _value:
 """
 
 import typing as t
+from collections.abc import Callable
 
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import input_values
 
@@ -50,6 +51,6 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable
 class FilterModule:
     """Registers the ``given`` filter with Ansible."""
 
-    def filters(self) -> dict[str, t.Callable[..., t.Any]]:
+    def filters(self) -> dict[str, Callable[..., t.Any]]:
         """Return a mapping from the filter name ``given`` to its function."""
         return {"given": input_values.convert_to_string_or_bool}

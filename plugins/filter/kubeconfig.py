@@ -47,6 +47,7 @@ _value:
 import contextlib
 import os
 import typing as t
+from collections.abc import Callable
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Unreachable
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login import kubeconfig
@@ -85,6 +86,6 @@ def _resolve_paths(folder: str, paths: str) -> str:
 class FilterModule:
     """Registers the ``kubeconfig`` filter with Ansible."""
 
-    def filters(self) -> dict[str, t.Callable[..., t.Any]]:
+    def filters(self) -> dict[str, Callable[..., t.Any]]:
         """Return a mapping from the filter name ``kubeconfig`` to its function."""
         return {"kubeconfig": resolve_kubeconfig}

@@ -56,6 +56,7 @@ _value:
 """
 
 import typing as t
+from collections.abc import Callable
 
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import outcome
 
@@ -63,6 +64,6 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output i
 class FilterModule:
     """Registers the ``outcome`` filter with Ansible."""
 
-    def filters(self) -> dict[str, t.Callable[..., t.Any]]:
+    def filters(self) -> dict[str, Callable[..., t.Any]]:
         """Return a mapping from the filter name ``outcome`` to its function."""
         return {"outcome": outcome.build_job_artifact}

@@ -42,6 +42,7 @@ _value:
 """
 
 import typing as t
+from collections.abc import Callable
 
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import input_values
 
@@ -49,6 +50,6 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable
 class FilterModule:
     """Registers the ``structured`` filter with Ansible."""
 
-    def filters(self) -> dict[str, t.Callable[..., t.Any]]:
+    def filters(self) -> dict[str, Callable[..., t.Any]]:
         """Return a mapping from the filter name ``structured`` to its function."""
         return {"structured": input_values.parse_list_or_dict}

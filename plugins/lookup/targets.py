@@ -43,6 +43,7 @@ _raw:
 """
 
 import typing as t
+from collections.abc import Mapping
 
 from ansible import context
 from ansible.errors import AnsibleError
@@ -95,7 +96,7 @@ class LookupModule(LookupBase):
 UNTAGGED_SELECTORS = {"all", "untagged"}  # the tags that select untagged tasks
 
 
-def _fail_if_tags_skip_all_tasks(variables: t.Mapping[str, t.Any]) -> None:
+def _fail_if_tags_skip_all_tasks(variables: Mapping[str, t.Any]) -> None:
     """Raise AnsibleError if ``--tags`` or ``--skip-tags`` would skip every task.
 
     This applies only if the command line names a playbook of this collection.

@@ -11,6 +11,7 @@ import inspect
 import json
 import sys
 import typing as t
+from collections.abc import Callable, Mapping
 
 from ansible.errors import AnsibleLookupError
 from ansible.release import __version__ as ansible_version
@@ -39,7 +40,7 @@ def is_omit_placeholder(value: object) -> bool:
 
 def remove_omitted(value: t.Any) -> t.Any:
     """Return a rendered value without the dictionary entries that are ``omit``."""
-    if not isinstance(value, t.Mapping):
+    if not isinstance(value, Mapping):
         return value
     return {key: remove_omitted(item) for key, item in value.items() if not is_omit_placeholder(item)}
 
@@ -49,9 +50,9 @@ def is_encrypted(value: object) -> bool:
     return type(value).__name__ in ("AnsibleVaultEncryptedUnicode", "EncryptedString")
 
 
-def replace_encrypted(value: t.Any, replace: t.Callable[[t.Any], str]) -> t.Any:
+def replace_encrypted(value: t.Any, replace: Callable[[t.Any], str]) -> t.Any:
     """Return the value with each inline vault value, at any depth, replaced by ``replace(vault value)``."""
-    if isinstance(value, t.Mapping):
+    if isinstance(value, Mapping):
         return {key: replace_encrypted(item, replace) for key, item in value.items()}
     if isinstance(value, list):
         return [replace_encrypted(item, replace) for item in value]

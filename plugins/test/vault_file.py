@@ -35,6 +35,7 @@ _value:
 
 import os
 import typing as t
+from collections.abc import Callable
 
 from ansible.parsing.vault import is_encrypted_file
 
@@ -52,6 +53,6 @@ def is_vault_file(path: str) -> bool:
 class TestModule:
     """Registers the ``vault_file`` test with Ansible."""
 
-    def tests(self) -> dict[str, t.Callable[..., t.Any]]:
+    def tests(self) -> dict[str, Callable[..., t.Any]]:
         """Return a mapping from the test name ``vault_file`` to its function."""
         return {"vault_file": is_vault_file}

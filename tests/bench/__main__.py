@@ -11,7 +11,7 @@ from __future__ import annotations
 import os
 import sys
 import traceback
-import typing as t
+from collections.abc import Callable, Iterable
 
 from tests.bench import (
     alerts,
@@ -32,7 +32,7 @@ from tests.bench import (
 )
 
 # Each benchmark gets a namespace and the number of rounds, and yields whether each figure meets its target.
-BENCHMARKS: dict[str, t.Callable[[str, int], t.Iterable[bool]]] = {
+BENCHMARKS: dict[str, Callable[[str, int], Iterable[bool]]] = {
     "deploy": deploy.measure,
     "probes": deploy.measure_default_probes,
     "health": health.measure,

@@ -13,7 +13,7 @@ import os
 import statistics
 import sys
 import time
-import typing as t
+from collections.abc import Sequence
 
 from tests.bench import aged_load, clients, deploy
 from tests.bench.aged_operations import OPERATIONS, AgedCluster, report_losses
@@ -144,7 +144,7 @@ def deploy_cluster(stack: contextlib.ExitStack, gib: float) -> AgedCluster:
     return aged
 
 
-def main(arguments: t.Sequence[str]) -> int:
+def main(arguments: Sequence[str]) -> int:
     """Return 1 if a target is missed."""
     parser = argparse.ArgumentParser(prog="python -m tests.bench.aged", description=__doc__)
     parser.add_argument("--parts", nargs="+", choices=PARTS, default=PARTS, help="what to run, in order")

@@ -8,7 +8,7 @@ RocksDB counts its buffers and its cache in bytes, so large records fill them as
 import contextlib
 import itertools
 import os
-import typing as t
+from collections.abc import Callable, Iterable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
 from tests.integration.support.eventually import wait_until
@@ -32,7 +32,7 @@ OFFSETS = b"".join(encode_field(2, encode_field(2, shard) + encode_field(4, BLOC
 NO_SHARD = encode_field(3, "none")
 
 
-def _repeat(numbers: t.Iterable[int], step: t.Callable[[int], object]) -> None:
+def _repeat(numbers: Iterable[int], step: Callable[[int], object]) -> None:
     """Run a step for each number, in several threads, and retry its timeouts."""
 
     def try_step(number: int) -> bool:
@@ -45,7 +45,7 @@ def _repeat(numbers: t.Iterable[int], step: t.Callable[[int], object]) -> None:
         list(pool.map(lambda number: wait_until(lambda: try_step(number), seconds=180), numbers))
 
 
-def _write(leader: str, group: str, count: int, step: t.Callable[[int], object]) -> None:
+def _write(leader: str, group: str, count: int, step: Callable[[int], object]) -> None:
     """Run a raft write for each number below ``count``, no faster than every member applies the writes."""
 
     def have_all_received(_number: int) -> None:
@@ -68,7 +68,7 @@ def _name_group(number: int) -> bytes:
     return encode_field(1, TENANT) + encode_field(2, f"aged-{number}")
 
 
-def fill_key_buffers(leader: str, hosts: t.Sequence[str]) -> None:
+def fill_key_buffers(leader: str, hosts: Sequence[str]) -> None:
     """Fill the write buffers of the column family that has the keys, topics and users."""
     _write(leader, "metadata_0", BUFFERED_WRITES, lambda _: put_key(leader, "aged", BLOCK * BLOCKS_PER_WRITE))
     # The other groups read past their own logs into this one, so large entries would slow all their writes.
@@ -80,7 +80,7 @@ def fill_key_buffers(leader: str, hosts: t.Sequence[str]) -> None:
         _write(leader, "metadata_0", 3 * BATCH_SIZE, lambda _: put_key(leader, "aged", "small"))
 
 
-def age_members(leader: str, hosts: t.Sequence[str], is_aged: t.Callable[[], bool]) -> None:
+def age_members(leader: str, hosts: Sequence[str], is_aged: Callable[[], bool]) -> None:
     """Commit offsets until the members are aged, and delete them.
 
     Each round first reads the groups of the previous round, which were flushed meanwhile. That fills the
@@ -104,7 +104,7 @@ def age_members(leader: str, hosts: t.Sequence[str], is_aged: t.Callable[[], boo
         _write(leader, "offset_0", KEPT_LOG_ENTRIES, delete)
 
 
-def age_broker(broker: ManagedBroker, is_aged: t.Callable[[], bool]) -> None:
+def age_broker(broker: ManagedBroker, is_aged: Callable[[], bool]) -> None:
     """Publish until the broker is aged."""
     address, login = broker.address, broker.superuser
 

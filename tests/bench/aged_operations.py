@@ -4,7 +4,7 @@
 
 import signal
 import time
-import typing as t
+from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
@@ -51,7 +51,7 @@ class AgedCluster:
         """Write until these servers are aged."""
         self.sampler.release_free_space()
 
-        def are_aged(group: t.Iterable[str]) -> bool:
+        def are_aged(group: Iterable[str]) -> bool:
             sizes = [self.sampler.measure(pod).write_ahead for pod in group if pod in pods]
             return all(size >= self.aged_bytes for size in sizes)
 
@@ -156,7 +156,7 @@ def drain(aged: AgedCluster) -> bool:
 
 
 # A restart deletes a server's write-ahead files. In this order, the members are aged only twice.
-OPERATIONS: dict[str, t.Callable[[AgedCluster], bool]] = {
+OPERATIONS: dict[str, Callable[[AgedCluster], bool]] = {
     "backup": back_up,
     "upgrade": upgrade,
     "kill-broker": lambda aged: kill(aged, POD),

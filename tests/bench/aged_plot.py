@@ -4,7 +4,7 @@
 
 import itertools
 import math
-import typing as t
+from collections.abc import Sequence
 
 from tests.bench.aged_usage import GIB, PODS, Sample
 
@@ -20,7 +20,7 @@ COLOURS = ("#0072b2", "#56b4e9", "#009e73", "#d55e00")
 TITLES = ("Memory", "Write-ahead files", "Volume use")  # in the order of the fields of Usage
 
 
-def draw_plot(samples: t.Sequence[Sample]) -> str:
+def draw_plot(samples: Sequence[Sample]) -> str:
     """Return a picture with one panel for each quantity, and one line for each server."""
     samples = [sample for sample in samples if len(sample.usage) == len(PODS)]
     start = samples[0].seconds

@@ -8,6 +8,7 @@ import os
 import struct
 import time
 import typing as t
+from collections.abc import Mapping
 from pathlib import Path
 
 from tests.integration.support.background import Background
@@ -43,7 +44,7 @@ class Sample(t.NamedTuple):
 
     seconds: float
     phase: str
-    usage: t.Mapping[str, Usage]
+    usage: Mapping[str, Usage]
 
 
 class Sampler(Background):

@@ -11,7 +11,7 @@ import pathlib
 import statistics
 import tempfile
 import time
-import typing as t
+from collections.abc import Iterator
 
 from tests.bench.report import check_at_most, report_result
 from tests.integration.support.cluster import NAME, Cluster
@@ -38,7 +38,7 @@ def time_alert(cluster: Cluster, monitoring: Monitoring) -> tuple[float, float]:
     return unready_at - suspended_at, received_at - unready_at
 
 
-def measure(rounds: int) -> t.Iterator[bool]:
+def measure(rounds: int) -> Iterator[bool]:
     """Print the ratio of the alert's delay to its limit, and yield whether the delay is within the limit."""
     cluster = Cluster(NAMESPACE)
     try:

@@ -7,7 +7,7 @@ import pathlib
 import statistics
 import tempfile
 import time
-import typing as t
+from collections.abc import Iterator
 
 from tests.bench.deploy import REFERENCE_V0_4_IMAGE, delete_namespace, deploy_test_cluster
 from tests.bench.report import report_ratio
@@ -19,7 +19,7 @@ EARLIER_NAMESPACE = "bench-one-volume"
 MAX_TIME_RATIOS = {"backup": 1.8, "restore": 1.2}
 
 
-def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
+def measure(namespace: str, rounds: int) -> Iterator[bool]:
     """Run both releases in turn, and compare the medians.
 
     Each release deploys its own cluster, because the earlier one cannot restore a cluster of the current one.

@@ -9,7 +9,7 @@ import secrets
 import statistics
 import subprocess
 import time
-import typing as t
+from collections.abc import Iterator, Mapping
 
 from testbed import topology
 from tests.bench.deploy import deploy_test_cluster, time_call
@@ -39,7 +39,7 @@ MAX_SNAPSHOT_TIME_RATIO, MIN_SPEED_RATIO, MAX_MEMORY_GROWTH_MIB = 1.3, 0.9, 64
 MODULE_PROCESS_PATTERNS = (b"AnsiballZ_pc_backup", b"pc_backup.py", b"pc_launch_")
 
 
-def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
+def measure(namespace: str, rounds: int) -> Iterator[bool]:
     """Run the backup benchmarks, and yield whether each result is within its limit."""
     cluster = Cluster(namespace)
     deploy_test_cluster(cluster, pc_storage_size=VOLUME_SIZE)
@@ -93,7 +93,7 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
     )
 
 
-def measure_growth(cluster: Cluster) -> t.Iterator[bool]:
+def measure_growth(cluster: Cluster) -> Iterator[bool]:
     """Compare a verified backup of 1 GiB with one of a tenth of that. The 1 GiB stay on the volume."""
     seconds, memory = [], []
     for mib in (DATA_MIB // 10, DATA_MIB):
@@ -208,13 +208,13 @@ def measure_manual_restore_speed(cluster: Cluster, round_number: int) -> float:
     return DATA_MIB / time_restic_pod(cluster, repository, {"data": name}, *arguments)
 
 
-def time_restic_pod(cluster: Cluster, repository: str, pvcs: t.Mapping[str, str], *arguments: str) -> float:
+def time_restic_pod(cluster: Cluster, repository: str, pvcs: Mapping[str, str], *arguments: str) -> float:
     """Return the seconds that ``run_restic_pod`` takes."""
     return time_call(run_restic_pod, cluster, repository, pvcs, *arguments)
 
 
 def run_restic_pod(
-    cluster: Cluster, repository: str, pvcs: t.Mapping[str, str], *arguments: str, script: str = ""
+    cluster: Cluster, repository: str, pvcs: Mapping[str, str], *arguments: str, script: str = ""
 ) -> str:
     """Run restic in a pod, wait until the pod has succeeded, and return its name.
 

@@ -15,6 +15,7 @@ import statistics
 import tempfile
 import time
 import typing as t
+from collections.abc import Iterator
 
 from testbed.paths import LOGS_DIR
 from tests.bench.aged_operations import AgedCluster
@@ -48,7 +49,7 @@ def _time_verified_backup(cluster: Cluster, **variables: t.Any) -> tuple[float, 
     return seconds, backup
 
 
-def measure_restic_cycle(namespace: str, rounds: int) -> t.Iterator[bool]:
+def measure_restic_cycle(namespace: str, rounds: int) -> Iterator[bool]:
     """Let each release in turn back up a new cluster to S3, and restore it in place and after a loss."""
     with contextlib.ExitStack() as stack:
         environments = stack.enter_context(install_both_releases())
@@ -109,7 +110,7 @@ def _time_restic_by_hand(cluster: Cluster, repository: str) -> tuple[float, floa
     return backup_seconds, restore_seconds
 
 
-def measure_aged_backup(namespace: str, rounds: int) -> t.Iterator[bool]:
+def measure_aged_backup(namespace: str, rounds: int) -> Iterator[bool]:
     """Back up an aged cluster while sensors publish, and compare their gap with the CSI driver's freeze."""
     playbook_runs.TIMEOUT_SECONDS = 3600
     for _round in range(rounds):

@@ -8,6 +8,7 @@ import base64
 import json
 import pathlib
 import typing as t
+from collections.abc import Callable
 
 from tests.integration.support.cluster import NAME, kubectl
 
@@ -52,7 +53,7 @@ def build_tasks(name: str, namespace: str, members: int, folder: pathlib.Path) -
     return [{"name": name, **task} for task in requests]
 
 
-def _create_uri_task_builder(namespace: str, folder: pathlib.Path) -> t.Callable[..., Task]:
+def _create_uri_task_builder(namespace: str, folder: pathlib.Path) -> Callable[..., Task]:
     """Create a cluster-admin ServiceAccount, and return a function that builds uri tasks with its token."""
     kubectl("create", "serviceaccount", "by-hand", "-n", namespace)
     kubectl(

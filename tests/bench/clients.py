@@ -18,6 +18,7 @@ import sys
 import tempfile
 import time
 import typing as t
+from collections.abc import Iterator
 
 from testbed.progress import CommandError
 from testbed.switches import dns_cache
@@ -79,7 +80,7 @@ def import_server() -> Server:
 
 
 @contextlib.contextmanager
-def start_workload(name: str, **variables: object) -> t.Iterator[tuple[RealCluster, Sensors]]:
+def start_workload(name: str, **variables: object) -> Iterator[tuple[RealCluster, Sensors]]:
     """Yield new members with a broker and running sensors. Save their logs and delete them afterwards."""
     cluster = RealCluster.for_server(import_server(), f"bench-clients-{name}")
     settings = json.loads(os.environ.get("DEPLOY_VARIABLES", "{}")) | variables
@@ -163,7 +164,7 @@ def _report_limit(name: str, seconds: float, limit: float, upgrades: list[Upgrad
     )
 
 
-def measure_gap(change: Change, rounds: int) -> t.Iterator[bool]:
+def measure_gap(change: Change, rounds: int) -> Iterator[bool]:
     """Yield whether a sensor's longest gap meets its limit, and its ratio to a plain rollout."""
     upgrades = _measure_upgrades(change, rounds)
     name = f"a sensor's longest gap, new {change}"
@@ -173,14 +174,14 @@ def measure_gap(change: Change, rounds: int) -> t.Iterator[bool]:
     yield report_ratio(name, seconds, baseline_seconds, "a plain kubectl rollout", MAX_GAP_RATIO)
 
 
-def measure_delay(rounds: int) -> t.Iterator[bool]:
+def measure_delay(rounds: int) -> Iterator[bool]:
     """Yield whether the longest delivery delay meets its limit."""
     upgrades = _measure_upgrades("image", rounds)
     seconds = max(upgrade.figures.longest_delay_seconds for upgrade in upgrades)
     yield _report_limit("longest delivery delay", seconds, MAX_DELAY_SECONDS, upgrades)
 
 
-def measure_reported_gap(rounds: int) -> t.Iterator[bool]:
+def measure_reported_gap(rounds: int) -> Iterator[bool]:
     """Yield, for each upgrade, whether the receipt's publish gap is close to the sensors' gap."""
     for upgrade in _measure_upgrades("image", rounds):
         reported, observed = upgrade.reported_gap_seconds, upgrade.figures.longest_gap_seconds
@@ -193,7 +194,7 @@ def measure_reported_gap(rounds: int) -> t.Iterator[bool]:
         )
 
 
-def measure_loss() -> t.Iterator[bool]:
+def measure_loss() -> Iterator[bool]:
     """Yield whether repeated upgrades under a key-value writer lose nothing and need no repair."""
     count = int(os.environ.get("UPGRADES", "10"))
     with start_workload("loss") as (cluster, sensors):

@@ -9,7 +9,7 @@ request.
 import os
 import statistics
 import sys
-import typing as t
+from collections.abc import Iterator
 
 from tests.bench.process_cost import Cost, measure_command
 from tests.bench.report import check_at_most, report_result
@@ -26,7 +26,7 @@ get_api_client().client.request("get", "/version", serialize=False)
 """
 
 
-def measure(rounds: int) -> t.Iterator[bool]:
+def measure(rounds: int) -> Iterator[bool]:
     """Yield whether the collection connects about as cheaply as kubernetes.core's modules."""
     env = {**os.environ, "PYTHONPATH": os.environ["ANSIBLE_COLLECTIONS_PATH"]}
     pairs = [

@@ -13,6 +13,7 @@ import sys
 import tempfile
 import time
 import typing as t
+from collections.abc import Callable, Iterator
 
 from testbed.progress import CommandError
 from tests.bench import baseline
@@ -46,7 +47,7 @@ def run_command(*command: str, text: str | None = None, check: bool = True, **en
     return process.stdout
 
 
-def time_call(action: t.Callable[..., object], *arguments: object) -> float:
+def time_call(action: Callable[..., object], *arguments: object) -> float:
     """Call a function and return how many seconds it took."""
     start = time.monotonic()
     action(*arguments)
@@ -117,7 +118,7 @@ def deploy_with_kubectl(path: pathlib.Path) -> None:
     )
 
 
-def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
+def measure(namespace: str, rounds: int) -> Iterator[bool]:
     """Deploy with the playbook and with kubectl in turn, and yield whether the playbook is fast enough."""
     playbook_seconds, kubectl_seconds = [], []
     delete_namespace(KUBECTL_NAMESPACE)
@@ -145,7 +146,7 @@ def _choose_v0_4_image() -> str:
         sys.exit(f"bench: {error}")
 
 
-def measure_default_probes(namespace: str, rounds: int) -> t.Iterator[bool]:
+def measure_default_probes(namespace: str, rounds: int) -> Iterator[bool]:
     """Deploy ``v0_4`` with the default probes and a 1-second probe, and yield whether the target is met."""
     image = _choose_v0_4_image()
     resources = {**RESOURCES, "limits": {"cpu": "2000m", "memory": "1Gi"}}  # enough for the real server

@@ -16,6 +16,7 @@ import subprocess
 import sys
 import time
 import typing as t
+from collections.abc import Callable
 
 from tests.bench.report import report_ratio
 from tests.bench.upgrade import PodWatcher
@@ -54,7 +55,7 @@ def drain_with_kubectl(cluster: Cluster, node: str) -> None:
     kubectl("drain", node, selector, "--delete-emptydir-data", "--timeout=300s")
 
 
-def time_drain(cluster: Cluster, drain: t.Callable[[Cluster, str], None]) -> DrainTimes:
+def time_drain(cluster: Cluster, drain: Callable[[Cluster, str], None]) -> DrainTimes:
     """Drain the follower's node, wait until the follower has caught up, and uncordon the node."""
     node = cluster.get("pod", FOLLOWER_POD)["spec"]["nodeName"]
     with PodWatcher(cluster.namespace) as pods:

@@ -14,6 +14,7 @@ import shutil
 import statistics
 import tempfile
 import typing as t
+from collections.abc import Iterator, Sequence
 
 from tests.bench.process_cost import Cost, measure_command
 from tests.bench.report import (
@@ -33,7 +34,7 @@ MAX_FLEET_RATIO_BY_HOST_COUNT = {25: 3, 100: 8}
 FLEET_MEMORY_LIMIT_MIB = 200
 
 
-def measure(rounds: int) -> t.Iterator[bool]:
+def measure(rounds: int) -> Iterator[bool]:
     """Compare the fastest rounds, because 75 members on few cores lose a leader now and then."""
     with tempfile.TemporaryDirectory() as folder:
         fleet = Fleet(pathlib.Path(folder), CLUSTER_COUNT)
@@ -88,7 +89,7 @@ def _read_pss_mib(pid: int) -> float:
     return 0.0
 
 
-def measure_fleet_playbook(rounds: int) -> t.Iterator[bool]:
+def measure_fleet_playbook(rounds: int) -> Iterator[bool]:
     """Deploy the real clusters, and yield whether ``fleet`` is within each of its limits."""
     with tempfile.TemporaryDirectory() as folder:
         fleet = Fleet(pathlib.Path(folder), REAL_CLUSTER_COUNT)
@@ -102,7 +103,7 @@ def measure_fleet_playbook(rounds: int) -> t.Iterator[bool]:
             fleet.remove()
 
 
-def compare_with_status(folder: pathlib.Path, namespaces: t.Sequence[str], rounds: int) -> t.Iterator[bool]:
+def compare_with_status(folder: pathlib.Path, namespaces: Sequence[str], rounds: int) -> Iterator[bool]:
     """Run the playbooks in turn and compare their medians. Every run must find every cluster healthy."""
 
     def run(playbook: str, host_count: int) -> Cost:

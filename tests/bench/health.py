@@ -9,7 +9,7 @@ import pathlib
 import re
 import statistics
 import tempfile
-import typing as t
+from collections.abc import Iterator
 
 from tests.bench import baseline, large_cluster, record_comparison
 from tests.bench.deploy import delete_namespace, deploy_with_playbook, run_command
@@ -68,7 +68,7 @@ def build_health_task(name: str, namespace: str) -> baseline.Task:
     return {"name": name, HEALTH_MODULE: {"namespace": namespace}}
 
 
-def _compare_with_ping(namespace: str) -> t.Iterator[bool]:
+def _compare_with_ping(namespace: str) -> Iterator[bool]:
     """Yield whether a pc_health task is fast enough, relative to ping.
 
     Also print the ratio for the first task of a run. It has no limit.
@@ -85,7 +85,7 @@ def _compare_with_ping(namespace: str) -> t.Iterator[bool]:
     )
 
 
-def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
+def measure(namespace: str, rounds: int) -> Iterator[bool]:
     """Compare pc_health with a ping task and with manual tasks, and seven members with three."""
     health = build_health_task("pc_health", namespace)
     delete_namespace(SEVEN_NAMESPACE)
@@ -112,13 +112,13 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
     )
 
 
-def measure_on_large_cluster(namespace: str, rounds: int) -> t.Iterator[bool]:
+def measure_on_large_cluster(namespace: str, rounds: int) -> Iterator[bool]:
     """Deploy a cluster, and yield the results of ``large_cluster``."""
     deploy_with_playbook(namespace)
     yield from large_cluster.measure(namespace, rounds)
 
 
-def measure_record_comparison(namespace: str) -> t.Iterator[bool]:
+def measure_record_comparison(namespace: str) -> Iterator[bool]:
     """Yield whether comparing records is fast enough: few records relative to ping, then the growth."""
     profile, image, _groups = GENERATIONS[-1]
     # The log hold would delay the first purge, before which no records are compared.

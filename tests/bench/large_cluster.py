@@ -6,7 +6,7 @@ import json
 import pathlib
 import statistics
 import tempfile
-import typing as t
+from collections.abc import Iterator
 
 from tests.bench.process_cost import Cost, measure_command
 from tests.bench.report import check_at_most, report_result
@@ -23,7 +23,7 @@ CASES = (
 )
 
 
-def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
+def measure(namespace: str, rounds: int) -> Iterator[bool]:
     """Yield whether each case is within its limits. Both sizes go through the same proxy, in turn."""
     for name, cordoned_ordinal, has_what_if in CASES:
         small, large = [], []

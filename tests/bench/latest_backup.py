@@ -5,7 +5,7 @@
 import json
 import statistics
 import time
-import typing as t
+from collections.abc import Iterator
 
 from tests.bench.backup import run_restic_pod
 from tests.bench.deploy import deploy_test_cluster
@@ -18,7 +18,7 @@ BACKUP_COUNT, MAX_TIME_RATIO = 30, 1.5
 BACKUP_FOR_EACH_ARGUMENT = 'for tags; do restic backup --quiet --tag "$tags" /bin/sh || exit; done'
 
 
-def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
+def measure(namespace: str, rounds: int) -> Iterator[bool]:
     """Fill two repositories, delete the manifests in the namespace, and plan a restore from each in turn."""
     cluster = Cluster(namespace)
     deploy_test_cluster(cluster)

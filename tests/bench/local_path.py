@@ -12,6 +12,7 @@ import contextlib
 import os
 import time
 import typing as t
+from collections.abc import Iterator, Sequence
 
 from tests.bench.clients import import_server
 from tests.bench.device_report import report_devices
@@ -76,7 +77,7 @@ class Backup(t.NamedTuple):
 
 
 @contextlib.contextmanager
-def _deploy(namespace: str) -> t.Iterator[tuple[ManagedBroker, Object]]:
+def _deploy(namespace: str) -> Iterator[tuple[ManagedBroker, Object]]:
     """Yield the broker of a new cluster, and the variable that names the repository."""
     server = import_server() if os.environ.get("SERVER") else REFERENCE_SERVER
     cluster = RealCluster.for_server(server, namespace)
@@ -112,7 +113,7 @@ def _back_up(broker: ManagedBroker, repository: Object, sensors: Sensors, number
     return backup
 
 
-def _report_drills(broker: ManagedBroker, backups: t.Sequence[Backup]) -> bool:
+def _report_drills(broker: ManagedBroker, backups: Sequence[Backup]) -> bool:
     runs = [
         _play(broker, "drill", number, pc_backup_id=backup.id)
         for number, backup in enumerate(backups, 1)
@@ -123,7 +124,7 @@ def _report_drills(broker: ManagedBroker, backups: t.Sequence[Backup]) -> bool:
     return report_result(text, check_strictly(count == len(backups)))
 
 
-def measure_series(namespace: str, _rounds: int) -> t.Iterator[bool]:
+def measure_series(namespace: str, _rounds: int) -> Iterator[bool]:
     """Back up several times in a row, restore the last backup, and run the restore test on each backup."""
     with _deploy(namespace) as (broker, repository):
         backups = []
@@ -153,7 +154,7 @@ def measure_series(namespace: str, _rounds: int) -> t.Iterator[bool]:
         yield _report_drills(broker, backups)
 
 
-def measure_compaction(namespace: str, _rounds: int) -> t.Iterator[bool]:
+def measure_compaction(namespace: str, _rounds: int) -> Iterator[bool]:
     """Restore a backup during which a compaction deleted the files that had the queued messages."""
     with _deploy(namespace) as (broker, repository):
         queue = Queue(broker)

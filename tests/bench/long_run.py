@@ -16,6 +16,7 @@ import subprocess
 import time
 import traceback
 import typing as t
+from collections.abc import Iterator, Sequence
 
 from tests.bench.long_run_cluster import RecordedCluster
 from tests.bench.long_run_events import EVENTS, Events
@@ -42,7 +43,7 @@ MAX_LOSS_LINES = 10
 class Plan(t.NamedTuple):
     """The events of a run. It starts no event after ``minutes``, or after ``rounds`` of all events."""
 
-    events: t.Sequence[str]
+    events: Sequence[str]
     seed: int
     minutes: float
     rounds: int | None = None
@@ -100,7 +101,7 @@ class LongRun:
         return not (cluster.tally.alarm_count or lost or misdelivered or unusable)
 
     @contextlib.contextmanager
-    def _record_errors(self, subject: str) -> t.Iterator[None]:
+    def _record_errors(self, subject: str) -> Iterator[None]:
         try:
             yield
         except (AssertionError, OSError, LookupError, subprocess.SubprocessError):

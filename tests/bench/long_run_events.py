@@ -8,6 +8,7 @@ import random
 import signal
 import time
 import typing as t
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 
 from tests.bench import unattended_events
@@ -127,7 +128,7 @@ class Events:
     def _list_members(self) -> list[str]:
         return [f"{NAME}-{ordinal}" for ordinal in self.cluster.ordinals]
 
-    def _operate(self, playbook: str, discarded: t.Sequence[int] = (), **variables: t.Any) -> PlaybookResult:
+    def _operate(self, playbook: str, discarded: Sequence[int] = (), **variables: t.Any) -> PlaybookResult:
         """Run a playbook. If it stops half done, run it again, so that it does not block all later ones.
 
         :param discarded: the members that lose their volumes. If they store a topic, a refusal is right.
@@ -145,11 +146,11 @@ class Events:
         return run
 
 
-def _reuse(name: str) -> t.Callable[[Events], object]:
+def _reuse(name: str) -> Callable[[Events], object]:
     return lambda events: unattended_events.EVENTS[name].run(events.cluster)
 
 
-ONE_NODE_EVENTS: dict[str, t.Callable[[Events], object]] = {
+ONE_NODE_EVENTS: dict[str, Callable[[Events], object]] = {
     "backup": Events.back_up,
     "drill": Events.drill,
     "restore": Events.restore,

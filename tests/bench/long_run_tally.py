@@ -8,12 +8,13 @@ import collections
 import itertools
 import random
 import typing as t
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 
 from tests.integration.support.cluster import PlaybookResult
 
 
-def choose_events(names: t.Sequence[str], seed: int, rounds: int | None) -> t.Iterator[str]:
+def choose_events(names: Sequence[str], seed: int, rounds: int | None) -> Iterator[str]:
     """Yield rounds in which each event occurs once, in a random order. None means rounds without end."""
     dice = random.Random(seed)
     for _round in itertools.islice(itertools.count(), rounds):

@@ -13,7 +13,7 @@ import os
 import pathlib
 import sys
 import time
-import typing as t
+from collections.abc import Callable, Iterator, Sequence
 
 from tests.bench import unattended
 from tests.bench.aged_operations import report_losses
@@ -29,7 +29,7 @@ from tests.real.support.sensors import Sensors
 from tools.servers import real_images
 
 MAX_TRIAL_SECONDS = 90
-NAMES: dict[str, t.Callable[[RealCluster], str]] = {
+NAMES: dict[str, Callable[[RealCluster], str]] = {
     "version": lambda cluster: cluster.server.next,
     "tag": lambda cluster: support.tag_in_mirror(cluster, cluster.server.next),
     "digest": lambda cluster: support.tag_by_digest(cluster.server.next),
@@ -46,7 +46,7 @@ def measure_refusal(cluster: RealCluster, sensors: Sensors, path: pathlib.Path) 
     return report_losses(f"refusal of {path}", sensors.measure())
 
 
-def measure_upgrade(cluster: RealCluster, sensors: Sensors, image: str) -> t.Iterator[bool]:
+def measure_upgrade(cluster: RealCluster, sensors: Sensors, image: str) -> Iterator[bool]:
     """Upgrade the members and the broker."""
     start = time.monotonic()
     staged = cluster.run_module("pc_stage", image=image, order="auto")
@@ -63,7 +63,7 @@ def measure_upgrade(cluster: RealCluster, sensors: Sensors, image: str) -> t.Ite
     support.assert_fully_protected(cluster)
 
 
-def main(arguments: t.Sequence[str]) -> int:
+def main(arguments: Sequence[str]) -> int:
     """Return 1 if a target is missed."""
     parser = argparse.ArgumentParser(prog="python -m tests.bench.next_release", description=__doc__)
     parser.add_argument("--names", nargs="*", choices=NAMES, default=NAMES, help="names of NEXT, in order")

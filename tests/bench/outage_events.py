@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import time
-import typing as t
+from collections.abc import Callable, Iterable, Iterator, Mapping
 
 from testbed import topology
 from testbed.processes import run_command
@@ -18,7 +18,7 @@ ALL_NODES = ("-l", "kubernetes.io/hostname")
 ICMP_RATEMASK = "/proc/sys/net/ipv4/icmp_ratemask"
 
 
-FAULTS: dict[str, t.Callable[[RealCluster, int], contextlib.AbstractContextManager[None]]] = {
+FAULTS: dict[str, Callable[[RealCluster, int], contextlib.AbstractContextManager[None]]] = {
     "killed": unplanned.keep_members_dead,
     "frozen": faults.suspend_members,
     "cut-off": faults.isolate_members,
@@ -32,7 +32,7 @@ MAX_GAP_SECONDS_BY_EVENT = {
 }
 
 
-def choose_member(role: str, leaders: t.Mapping[str, int], ordinals: t.Iterable[int]) -> int:
+def choose_member(role: str, leaders: Mapping[str, int], ordinals: Iterable[int]) -> int:
     """Return the leader of ``metadata_0``, or as the follower another member that leads the fewest groups."""
     if role == "leader":
         return leaders["metadata_0"]
@@ -62,7 +62,7 @@ def run_event(cluster: RealCluster, event: str, fault_seconds: float) -> str:
 
 
 @contextlib.contextmanager
-def disable_icmp_rate_limit() -> t.Iterator[None]:
+def disable_icmp_rate_limit() -> Iterator[None]:
     """Set ``net.ipv4.icmp_ratemask=0`` in the nodes' network namespaces until the block ends.
 
     :raises CommandError: the testbed has one node, which uses the host's network namespace.

@@ -15,7 +15,7 @@ import os
 import statistics
 import sys
 import time
-import typing as t
+from collections.abc import Callable, Iterator, Sequence
 
 from testbed import topology
 from testbed.switches import dns_cache
@@ -69,7 +69,7 @@ class LayoutBenchmark:
             pods = [f"{NAME}-{ordinal}" for _round in rounds for ordinal in reversed(self._cluster.ordinals)]
             self._run_under_load(pods, self._count_topics_on_members, creates_topics=True)
 
-    def report_targets(self) -> t.Iterator[bool]:
+    def report_targets(self) -> Iterator[bool]:
         """Print each event's worst round, and yield whether that round meets the target."""
         for event, rounds in self._figures.items():
             gap, limit = max(each.longest_gap_seconds for each in rounds), MAX_GAP_SECONDS_BY_EVENT[event]
@@ -110,7 +110,7 @@ class LayoutBenchmark:
         self._is_usable = True
 
     def _run_under_load(
-        self, steps: list[str], measure: t.Callable[[Sensors, str], None], creates_topics: bool
+        self, steps: list[str], measure: Callable[[Sensors, str], None], creates_topics: bool
     ) -> None:
         while steps:
             self._ensure_cluster()
@@ -159,7 +159,7 @@ class LayoutBenchmark:
         return figures
 
 
-def parse_options(arguments: t.Sequence[str]) -> argparse.Namespace:
+def parse_options(arguments: Sequence[str]) -> argparse.Namespace:
     """Return the options. Exit if one is invalid."""
     parser = argparse.ArgumentParser(
         prog="python -m tests.bench.outages",
@@ -178,7 +178,7 @@ def parse_options(arguments: t.Sequence[str]) -> argparse.Namespace:
     return options
 
 
-def main(arguments: t.Sequence[str]) -> int:
+def main(arguments: Sequence[str]) -> int:
     """Return 1 if the layout ``broker`` misses a target. The layout ``members`` is only for comparison."""
     options = parse_options(arguments)
     server = os.environ.get("SERVER") or "the reference member"

@@ -6,6 +6,7 @@ import json
 import subprocess
 import sys
 import typing as t
+from collections.abc import Mapping
 
 # A child's peak memory starts at its parent's, so a small Python process starts the command.
 LAUNCHER = """
@@ -26,7 +27,7 @@ class Cost(t.NamedTuple):
     mib: float
 
 
-def measure_command(*command: str, env: t.Mapping[str, str] | None = None) -> Cost:
+def measure_command(*command: str, env: Mapping[str, str] | None = None) -> Cost:
     """Run a command and return its cost. If the command fails, exit with its output."""
     process = subprocess.run(
         [sys.executable, "-c", LAUNCHER, *command],

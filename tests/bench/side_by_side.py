@@ -13,6 +13,7 @@ import statistics
 import tempfile
 import time
 import typing as t
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 from tests.bench import clients
@@ -36,14 +37,14 @@ RESOURCES: Object = {
 
 
 @contextlib.contextmanager
-def install_both_releases() -> t.Iterator[tuple[dict[str, str], dict[str, str]]]:
+def install_both_releases() -> Iterator[tuple[dict[str, str], dict[str, str]]]:
     """Yield the environments of this checkout and of the baseline. Both start Ansible in the same way."""
     with tempfile.TemporaryDirectory() as folder:
         current = {"ANSIBLE_COLLECTIONS_PATH": os.environ["ANSIBLE_COLLECTIONS_PATH"]}
         yield current, releases.install_release(releases.EIGHTH, pathlib.Path(folder))
 
 
-def time_outage(cluster: Cluster, operate: t.Callable[[], object]) -> float:
+def time_outage(cluster: Cluster, operate: Callable[[], object]) -> float:
     """Return the longest time during an operation in which the broker's Service accepts no connection."""
     address = (cluster.get("service", "broker")["spec"]["clusterIP"], PORT)
     accepted_at = [time.monotonic()]
@@ -64,7 +65,7 @@ def _time_playbook(cluster: Cluster, playbook: str, **variables: t.Any) -> float
 
 
 @contextlib.contextmanager
-def deploy_servers(namespace: str, env: dict[str, str]) -> t.Iterator[tuple[RealCluster, list[float]]]:
+def deploy_servers(namespace: str, env: dict[str, str]) -> Iterator[tuple[RealCluster, list[float]]]:
     """Yield a new cluster with a broker, and the seconds of both playbooks. Delete it afterwards."""
     cluster = RealCluster.for_server(clients.import_server(), namespace)
     cluster.env = env
@@ -75,7 +76,7 @@ def deploy_servers(namespace: str, env: dict[str, str]) -> t.Iterator[tuple[Real
         delete_namespace(namespace)
 
 
-def measure_first_runs(namespace: str, rounds: int) -> t.Iterator[bool]:
+def measure_first_runs(namespace: str, rounds: int) -> Iterator[bool]:
     """Let each release in turn create a cluster and its broker."""
     times: tuple[list[list[float]], ...] = ([], [])
     with install_both_releases() as environments:
@@ -87,7 +88,7 @@ def measure_first_runs(namespace: str, rounds: int) -> t.Iterator[bool]:
         yield report_ratio(f"a first {playbook}", ours, baseline, BASELINE, limit)
 
 
-def measure_new_image(namespace: str, rounds: int) -> t.Iterator[bool]:
+def measure_new_image(namespace: str, rounds: int) -> Iterator[bool]:
     """Let each release switch its members, and then its broker, between two images."""
     with install_both_releases() as environments:
         (seconds, gap), (baseline_seconds, baseline_gap) = (
@@ -113,7 +114,7 @@ def _time_new_images(namespace: str, env: dict[str, str], rounds: int) -> tuple[
     return statistics.median(seconds[1:]), statistics.median(gaps[1:])
 
 
-def measure_rates(namespace: str, rounds: int) -> t.Iterator[bool]:
+def measure_rates(namespace: str, rounds: int) -> Iterator[bool]:
     """Measure the highest message rate of each release's broker in turn."""
     with contextlib.ExitStack() as stack:
         brokers = [

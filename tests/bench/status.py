@@ -9,7 +9,7 @@ import os
 import pathlib
 import statistics
 import tempfile
-import typing as t
+from collections.abc import Iterator
 
 from tests.bench.deploy import DEPLOY_PLAYBOOK, PROBES, REFERENCE_V0_4_IMAGE, RESOURCES, delete_namespace
 from tests.bench.process_cost import measure_command
@@ -36,7 +36,7 @@ MEMBER_VARIABLES = {
 EARLIER_VARIABLES = MEMBER_VARIABLES | {"pc_storage_class_managed": False}
 
 
-def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
+def measure(namespace: str, rounds: int) -> Iterator[bool]:
     """Compare both playbooks with Ansible's start-up and with release 0.6.0, which has its own cluster."""
     earlier_namespace = f"{namespace}-earlier"
     with tempfile.TemporaryDirectory() as folder:

@@ -21,7 +21,7 @@ import statistics
 import sys
 import tempfile
 import time
-import typing as t
+from collections.abc import Iterator, Sequence
 
 from testbed import topology
 from testbed.switches import dns_cache
@@ -117,7 +117,7 @@ def measure_event(cluster: RealCluster, sensors: Sensors, name: str) -> bool:
     )
 
 
-def report_costs(cluster: RealCluster) -> t.Iterator[bool]:
+def report_costs(cluster: RealCluster) -> Iterator[bool]:
     """Yield whether the cost of a member's agent, and then the broker's, meets its target."""
     for pod in (f"{NAME}-2", POD):
         percent, size = measure_cost(cluster, pod)
@@ -129,7 +129,7 @@ def report_costs(cluster: RealCluster) -> t.Iterator[bool]:
 
 def run_part(
     cluster: RealCluster, sensors: Sensors, part: str, options: argparse.Namespace
-) -> t.Iterator[bool]:
+) -> Iterator[bool]:
     """Yield whether each of the part's measurements meets its target."""
     if part == "cost":
         yield from report_costs(cluster)
@@ -179,7 +179,7 @@ def run_long(options: argparse.Namespace) -> bool:
 SEPARATE_PARTS = {"long": run_long, "rate": run_rates, "idle": run_idle}
 
 
-def main(arguments: t.Sequence[str]) -> int:
+def main(arguments: Sequence[str]) -> int:
     """Return 1 if a target is missed."""
     parser = argparse.ArgumentParser(prog="python -m tests.bench.unattended", description=__doc__)
     parser.add_argument(

@@ -9,6 +9,7 @@ import random
 import signal
 import time
 import typing as t
+from collections.abc import Callable
 
 from testbed import cluster as testbed
 from tests.bench.report import check_at_most, check_strictly, report_result
@@ -31,7 +32,7 @@ POWER_CUTS: list[float] = []  # their times explain the messages that they take 
 class Event(t.NamedTuple):
     """An event and its targets. Without a limit for the gap, the event disconnects the clients."""
 
-    run: t.Callable[[RealCluster], bool | None]  # returns False if it has missed a target of its own
+    run: Callable[[RealCluster], bool | None]  # returns False if it has missed a target of its own
     max_gap_seconds: float | None = None
     max_lost_seconds: float = 0  # of acknowledged messages
 

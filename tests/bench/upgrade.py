@@ -13,6 +13,7 @@ import tempfile
 import threading
 import time
 import typing as t
+from collections.abc import Callable, Iterator
 
 from tests.bench.deploy import deploy_test_cluster, run_command
 from tests.bench.report import check_at_most, check_strictly, report_result
@@ -133,7 +134,7 @@ def upgrade_with_kubectl(cluster: Cluster) -> Object:
     return {}
 
 
-def build_playbook_upgrade(order: str) -> t.Callable[[Cluster], Object]:
+def build_playbook_upgrade(order: str) -> Callable[[Cluster], Object]:
     """Return a function that runs the ``upgrade`` playbook and returns its receipt.
 
     The stability window is 0, because kubectl does not wait for one either. The playbook does not run through
@@ -156,7 +157,7 @@ def build_playbook_upgrade(order: str) -> t.Callable[[Cluster], Object]:
     return update
 
 
-def measure_upgrade(cluster: Cluster, update: t.Callable[[Cluster], Object]) -> UpgradeMeasurement:
+def measure_upgrade(cluster: Cluster, update: Callable[[Cluster], Object]) -> UpgradeMeasurement:
     """Run an upgrade while a client writes and the pods are watched, and return the measurements."""
     leader = int(cluster.run_module("pc_health", wait_timeout=60)["groups"][0]["leader"])
     with PodWatcher(cluster.namespace) as pods, Writer(cluster) as writer:
@@ -179,7 +180,7 @@ def force_leader(cluster: Cluster, ordinal: int) -> None:
         time.sleep(6)
 
 
-def benchmark_write_gaps(namespace: str, rounds: int) -> t.Iterator[bool]:
+def benchmark_write_gaps(namespace: str, rounds: int) -> Iterator[bool]:
     """Measure write gaps with real and short election timeouts. Yield whether each limit is met."""
     cluster = Cluster(namespace)
     deploy_test_cluster(cluster, pc_config={"raft": REAL_RAFT_TIMEOUTS})
@@ -207,7 +208,7 @@ def benchmark_write_gaps(namespace: str, rounds: int) -> t.Iterator[bool]:
     yield from _benchmark_short_elections(cluster, rounds)
 
 
-def _benchmark_short_elections(cluster: Cluster, rounds: int) -> t.Iterator[bool]:
+def _benchmark_short_elections(cluster: Cluster, rounds: int) -> Iterator[bool]:
     playbook_runs: list[UpgradeMeasurement] = []
     kubectl_runs: list[UpgradeMeasurement] = []
     for _ in range(rounds):
@@ -248,7 +249,7 @@ def _report_lost_writes(runs: list[UpgradeMeasurement]) -> bool:
     return report_result(f"  acknowledged writes lost: {lost}", check_strictly(not lost))
 
 
-def benchmark_upgrade_cost(namespace: str, rounds: int) -> t.Iterator[bool]:
+def benchmark_upgrade_cost(namespace: str, rounds: int) -> Iterator[bool]:
     """Measure duration, API requests and the delay between members. Yield whether each limit is met."""
     cluster = Cluster(namespace)
     deploy_test_cluster(cluster, pc_probes=PROBES)

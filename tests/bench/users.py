@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import statistics
 import time
-import typing as t
+from collections.abc import Iterator
 
 from tests.bench.deploy import REFERENCE_V0_4_IMAGE, deploy_test_cluster
 from tests.bench.report import report_ratio
@@ -15,14 +15,14 @@ from tests.integration.support.cluster import Cluster
 MAX_TIME_RATIO = 10
 
 
-def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
+def measure(namespace: str, rounds: int) -> Iterator[bool]:
     """Deploy members, and compare the times on them."""
     cluster = Cluster(namespace)
     deploy_test_cluster(cluster, pc_profile="v0_4", pc_image=REFERENCE_V0_4_IMAGE)
     yield from compare_counts(cluster, rounds)
 
 
-def compare_counts(cluster: Cluster, rounds: int) -> t.Iterator[bool]:
+def compare_counts(cluster: Cluster, rounds: int) -> Iterator[bool]:
     """Run both counts in turn, and compare the medians of each step."""
     pairs = [(_time_steps(cluster, 1000), _time_steps(cluster, 100)) for _round in range(rounds)]
     for step in pairs[0][0]:

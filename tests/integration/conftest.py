@@ -10,6 +10,7 @@ import pathlib
 import re
 import typing as t
 import uuid
+from collections.abc import Callable, Iterator
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
@@ -26,7 +27,7 @@ ROOT = pathlib.Path(__file__).parents[2]
 
 
 @pytest.fixture
-def cluster(request: pytest.FixtureRequest) -> t.Iterator[Cluster]:
+def cluster(request: pytest.FixtureRequest) -> Iterator[Cluster]:
     """Yield a Cluster whose namespace does not exist yet. Delete the namespace and its volumes afterwards."""
     name = re.sub(r"[^a-z0-9]+", "-", request.node.name.removeprefix("test_").lower())[:30].strip("-")
     new_cluster = Cluster(f"{name}-{uuid.uuid4().hex[:6]}")
@@ -36,28 +37,28 @@ def cluster(request: pytest.FixtureRequest) -> t.Iterator[Cluster]:
 
 
 @pytest.fixture
-def default_requests() -> t.Iterator[None]:
+def default_requests() -> Iterator[None]:
     """Wait until no other test deploys with the default CPU requests, which take most of the node."""
     with lock_cache("default-requests"):
         yield
 
 
 @pytest.fixture
-def class_name(cluster: Cluster) -> t.Iterator[str]:
+def class_name(cluster: Cluster) -> Iterator[str]:
     """Yield the name of a StorageClass that no other test creates. Delete that class afterwards."""
     yield cluster.namespace
     kubectl("delete", "storageclass", cluster.namespace, "--ignore-not-found")
 
 
 @pytest.fixture
-def long_dns_cache(cluster: Cluster) -> t.Iterator[None]:
+def long_dns_cache(cluster: Cluster) -> Iterator[None]:
     """Cache the DNS names of the test's namespace for 30 seconds, as Kubernetes' CoreDNS manifest does."""
     with dns_cache.use_long_cache(cluster.namespace):
         yield
 
 
 @pytest.fixture
-def running_cluster(request: pytest.FixtureRequest) -> t.Iterator[Cluster]:
+def running_cluster(request: pytest.FixtureRequest) -> Iterator[Cluster]:
     """Yield a healthy default cluster that other tests share. It may have data and any raft leader."""
     with contextlib.ExitStack() as stack:  # ansible-test's pylint rejects a plain `with` around this yield
         yield stack.enter_context(
@@ -74,7 +75,7 @@ def save_diagnostics_if_failed(request: pytest.FixtureRequest, tested_cluster: C
 
 
 @pytest.fixture
-def operator(cluster: Cluster, tmp_path: pathlib.Path) -> t.Iterator[t.Callable[..., Operator]]:
+def operator(cluster: Cluster, tmp_path: pathlib.Path) -> Iterator[Callable[..., Operator]]:
     """Yield a factory for accounts with Roles from docs/permissions. Delete the Roles after the test."""
     accounts: list[Operator] = []
 
@@ -121,7 +122,7 @@ FAILED = pytest.StashKey[bool]()
 
 
 @pytest.hookimpl(wrapper=True)
-def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) -> t.Iterator[None]:
+def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) -> Iterator[None]:
     report = yield
     if t.cast(pytest.TestReport, report).failed:
         item.stash[FAILED] = True

@@ -8,6 +8,7 @@ import contextlib
 import json
 import subprocess
 import typing as t
+from collections.abc import Iterator
 
 from testbed import cluster as testbed
 from testbed import topology
@@ -123,7 +124,7 @@ class UnreadyMonitor(Background):
 @contextlib.contextmanager
 def expect_no_lost_writes(
     cluster: Cluster, max_unready: int = 1, pause: float | None = None
-) -> t.Iterator[Writer]:
+) -> Iterator[Writer]:
     """Write continuously during the block, then assert that the cluster is healthy and lost no write.
 
     :param max_unready: how many members may be not Ready at the same time.

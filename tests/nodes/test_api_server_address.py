@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable, Iterator
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
@@ -25,7 +26,7 @@ NETWORK_CODES = {"proxy_blocked", "policy_stale"}
 
 
 @pytest.fixture(autouse=True)
-def original_address(nodes: None) -> t.Iterator[None]:
+def original_address(nodes: None) -> Iterator[None]:
     with api_server.reset_afterwards():
         yield
 
@@ -38,7 +39,7 @@ def read_network_codes(cluster: Cluster, **options: t.Any) -> tuple[set[str], se
 
 
 def test_network_policy_admits_the_api_server_and_no_other_pod_on_an_overlay_network(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     kubeconfig = operator("operator", without=PORT_FORWARD).kubeconfig
     api_server.translate(is_announced=False)
@@ -57,7 +58,7 @@ def test_network_policy_admits_the_api_server_and_no_other_pod_on_an_overlay_net
 
 
 def test_port_forwards_work_and_deploy_renews_the_policy_after_the_api_server_address_changes(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     kubeconfig = operator("operator", without=PORT_FORWARD).kubeconfig
     deploy_cluster(cluster)

@@ -10,6 +10,7 @@ from __future__ import annotations
 import os
 import time
 import typing as t
+from collections.abc import Iterator
 
 import pytest
 
@@ -31,7 +32,7 @@ TIMEOUT = {"pc_step_timeout": 120 + 2 * (SNAPSHOT_SECONDS + MOVE_SECONDS)}
 
 
 @pytest.fixture
-def storage(cluster: Cluster) -> t.Iterator[dict[str, t.Any]]:
+def storage(cluster: Cluster) -> Iterator[dict[str, t.Any]]:
     """Yield the variables for slow zonal volumes, and translate the API server's address."""
     with (
         slow_storage_class(

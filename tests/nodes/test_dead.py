@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pathlib
-import typing as t
+from collections.abc import Callable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import table
@@ -69,7 +69,7 @@ def test_replace_member_refuses_to_treat_a_node_as_powered_off_when_only_its_kub
 
 
 def test_replace_member_moves_a_member_with_its_volume_off_a_dead_node(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     """The playbook runs with the documented Roles, and is killed once.
 

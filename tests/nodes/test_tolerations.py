@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterator
 
 import pytest
 
@@ -19,7 +19,7 @@ TOLERATION = {"key": "dedicated", "operator": "Exists", "effect": "NoSchedule"}
 
 
 @pytest.fixture
-def tainted_cluster(cluster: Cluster) -> t.Iterator[Cluster]:
+def tainted_cluster(cluster: Cluster) -> Iterator[Cluster]:
     deploy_cluster(cluster)
     kubectl("taint", "nodes", "--all", "dedicated=mqtt:NoSchedule")
     yield cluster

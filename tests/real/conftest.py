@@ -16,6 +16,7 @@ import pathlib
 import re
 import typing as t
 import uuid
+from collections.abc import Callable, Iterable, Iterator
 
 import pytest
 
@@ -26,7 +27,7 @@ from tests.real.support.servers import Server
 
 ROOT = pathlib.Path(__file__).parents[2]
 NO_SERVER_MESSAGE = "no real server is configured: run make real SERVER=PATH [NEXT=PATH]"
-RecordFigure = t.Callable[[str, object], None]
+RecordFigure = Callable[[str, object], None]
 
 
 @pytest.fixture(scope="session")
@@ -46,7 +47,7 @@ def _build_cluster(server: Server, name: str) -> RealCluster:
 
 
 @pytest.fixture
-def fresh_cluster(request: pytest.FixtureRequest, server: Server) -> t.Iterator[RealCluster]:
+def fresh_cluster(request: pytest.FixtureRequest, server: Server) -> Iterator[RealCluster]:
     """Yield a cluster whose namespace does not exist yet. Delete the namespace and its volumes afterwards."""
     new_cluster = _build_cluster(server, request.node.name)
     yield new_cluster
@@ -62,7 +63,7 @@ def deploy_variables() -> dict[str, object]:
 @pytest.fixture(scope="module")
 def members(
     request: pytest.FixtureRequest, server: Server, deploy_variables: dict[str, object]
-) -> t.Iterator[RealCluster]:
+) -> Iterator[RealCluster]:
     """Deploy three members that all tests of a file share."""
     new_cluster = _build_cluster(server, request.node.name)
     try:
@@ -80,13 +81,13 @@ def cluster(members: RealCluster) -> RealCluster:
 
 
 @pytest.fixture
-def row(record_property: t.Callable[[str, object], None]) -> RecordFigure:
+def row(record_property: Callable[[str, object], None]) -> RecordFigure:
     """Return a function that adds a named measurement to the summary table."""
     return lambda name, value: record_property("row", f"{name}: {value}")
 
 
 @pytest.hookimpl(wrapper=True)
-def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) -> t.Iterator[None]:
+def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) -> Iterator[None]:
     """Save the diagnostics of a failed test's clusters before the fixtures delete them."""
     report = yield
     if t.cast(pytest.TestReport, report).failed and call.when == "call":
@@ -121,7 +122,7 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
         terminalreporter.line(text)
 
 
-def _build_table_rows(result: str, reports: t.Iterable[object]) -> t.Iterator[table.ResultRow]:
+def _build_table_rows(result: str, reports: Iterable[object]) -> Iterator[table.ResultRow]:
     for report in reports:
         if (
             isinstance(report, pytest.TestReport)

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import time
-import typing as t
+from collections.abc import Callable, Iterator, Sequence
 
 import pytest
 
@@ -32,7 +32,7 @@ from tests.real.support.members import RealCluster
 
 from . import conftest
 
-ExpectedFindings = t.Callable[[Roles], set[tuple[str, int | None]]]
+ExpectedFindings = Callable[[Roles], set[tuple[str, int | None]]]
 SHORT_TIMEOUT = {"request_timeout": 2}
 # These server generations have TCP probes, so Kubernetes may also notice a member's fault.
 # If the raft groups already have different leaders, that is reported too once a member is down.
@@ -50,7 +50,7 @@ def list_no_members(roles: Roles) -> set[int]:
 
 
 @contextlib.contextmanager
-def fill_member_volume(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
+def fill_member_volume(cluster: Cluster, ordinal: int) -> Iterator[None]:
     """Fill a member's volume during the block.
 
     A server that had to write meanwhile may have stopped raft permanently while its process still runs. Such
@@ -127,7 +127,7 @@ EXTRA_CASES = (
 
 
 def _assert_cases_are_reported(
-    cluster: RealCluster, row: conftest.RecordFigure, cases: t.Sequence[HealthCase]
+    cluster: RealCluster, row: conftest.RecordFigure, cases: Sequence[HealthCase]
 ) -> None:
     mismatches = []
     for case in cases:

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import time
 import typing as t
+from collections.abc import Callable
 
 import pytest
 
@@ -28,7 +29,7 @@ from tests.real.support.servers import Server
 
 from .conftest import RecordFigure
 
-DataLossCheck = t.Callable[..., None]
+DataLossCheck = Callable[..., None]
 FIRST_POD = f"{NAME}-1"  # creates the system topics, so its volume has all retained messages
 HEARTBEAT_TIMEOUT_SECONDS = 30  # after this the server marks an absent member's shards as unavailable
 
@@ -49,7 +50,7 @@ def broker(members: RealCluster, tmp_path_factory: pytest.TempPathFactory) -> Br
 def check_no_data_loss(cluster: RealCluster, broker: Broker, row: RecordFigure) -> DataLossCheck:
     """Run an operation and its control, add both to the table, and require that nothing was lost."""
 
-    def run(operation: t.Callable[[Sample], str], **options: bool) -> None:
+    def run(operation: Callable[[Sample], str], **options: bool) -> None:
         result = compare(broker, operation, **options)
         row("operation", f"{result.outcome}, {result.seconds:.0f} s")
         for line in result.format():

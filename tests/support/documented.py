@@ -7,7 +7,7 @@ from __future__ import annotations
 import pathlib
 import re
 import shlex
-import typing as t
+from collections.abc import Iterator
 
 ROOT = pathlib.Path(__file__).parents[2]
 RST = ROOT / "docs/docsite/rst"
@@ -20,7 +20,7 @@ PAGES = [
 ]
 
 
-def find_playbook_commands(text: str) -> t.Iterator[list[str]]:
+def find_playbook_commands(text: str) -> Iterator[list[str]]:
     """Yield the arguments of each ``ansible-playbook`` command in the text that runs one of our playbooks.
 
     A line that ends in a backslash is joined with the next line.

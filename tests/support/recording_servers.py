@@ -15,6 +15,7 @@ import ssl
 import threading
 import time
 import typing as t
+from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from email.message import Message
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -108,7 +109,7 @@ class _Server(ThreadingHTTPServer):
         """Ignore errors, because some clients are expected to reject the certificate."""
 
     @contextlib.contextmanager
-    def serve_in_background(self) -> t.Iterator[t.Self]:
+    def serve_in_background(self) -> Iterator[t.Self]:
         """Answer requests during the block."""
         threading.Thread(target=self.serve_forever, args=(0.01,), daemon=True).start()
         try:

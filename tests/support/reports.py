@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import pathlib
 import typing as t
+from collections.abc import Sequence
 from datetime import UTC, datetime
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.untrusted import read_record
@@ -69,13 +70,13 @@ def inject_markup(value: t.Any) -> t.Any:
     return HOSTILE + value if isinstance(value, str) else value
 
 
-def compute_contrast_ratio(first_colour: t.Sequence[float], second_colour: t.Sequence[float]) -> float:
+def compute_contrast_ratio(first_colour: Sequence[float], second_colour: Sequence[float]) -> float:
     """Return the WCAG 2 contrast ratio of two RGB colours whose channels range from 0 to 255."""
     low, high = sorted((_compute_luminance(first_colour), _compute_luminance(second_colour)))
     return (high + 0.05) / (low + 0.05)
 
 
-def _compute_luminance(colour: t.Sequence[float]) -> float:
+def _compute_luminance(colour: Sequence[float]) -> float:
     red, green, blue = (
         fraction / 12.92 if fraction <= 0.04045 else ((fraction + 0.055) / 1.055) ** 2.4
         for fraction in (channel / 255 for channel in colour[:3])

@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 import textwrap
 import typing as t
+from collections.abc import Iterable
 
 from tests.support.documented import RST
 
@@ -53,7 +54,7 @@ def parse_steps(page: str) -> list[Commands]:
     return steps
 
 
-def find_missing_lines(expected_lines: t.Iterable[str], output: str) -> list[str]:
+def find_missing_lines(expected_lines: Iterable[str], output: str) -> list[str]:
     """Return the sample lines that the output does not have.
 
     In a sample, ``...`` matches any text within a line. The amount of white space is ignored.

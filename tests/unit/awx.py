@@ -21,6 +21,7 @@ import re
 import threading
 import typing as t
 import urllib.parse
+from collections.abc import Collection, Iterator
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import requests
@@ -152,7 +153,7 @@ class FakeAwx:
 
     server = "http://awx.invalid"
 
-    def __init__(self, playbooks: t.Collection[str], *existing: tuple[str, Object]) -> None:
+    def __init__(self, playbooks: Collection[str], *existing: tuple[str, Object]) -> None:
         self.playbooks, self.validation_errors = playbooks, list[str]()
         self.objects: dict[str, list[Object]] = {kind: [] for kind in (*KINDS, *UNUSED_KINDS)}
         self.related_lists: dict[str, list[t.Any]] = {}  # by URL: object IDs, or the posted documents
@@ -311,7 +312,7 @@ class FakeAwx:
 
 
 @contextlib.contextmanager
-def serve_over_http(awx: FakeAwx) -> t.Iterator[str]:
+def serve_over_http(awx: FakeAwx) -> Iterator[str]:
     """Serve the fake on a local port for the command-line client, and yield its URL."""
 
     class Handler(BaseHTTPRequestHandler):

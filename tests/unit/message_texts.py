@@ -11,6 +11,7 @@ from __future__ import annotations
 import ast
 import pathlib
 import typing as t
+from collections.abc import Iterator
 
 PLUGINS = pathlib.Path(__file__).parents[2] / "plugins"
 PLACEHOLDER = "{}"  # replaces each expression in an f-string
@@ -24,7 +25,7 @@ class MessageText(t.NamedTuple):
     text: str
 
 
-def list_message_texts() -> t.Iterator[MessageText]:
+def list_message_texts() -> Iterator[MessageText]:
     """Yield every string of more than one word in the plugins, except for docstrings and documentation."""
     for path in sorted(set(PLUGINS.rglob("*.py")) - set(PLUGINS.glob("doc_fragments/*.py"))):
         for node in _find_strings(ast.parse(path.read_text())):
@@ -33,7 +34,7 @@ def list_message_texts() -> t.Iterator[MessageText]:
                 yield MessageText(str(path.relative_to(PLUGINS)), text)
 
 
-def _find_strings(node: ast.AST) -> t.Iterator[ast.expr]:
+def _find_strings(node: ast.AST) -> Iterator[ast.expr]:
     for child in ast.iter_child_nodes(node):
         if isinstance(child, ast.JoinedStr) or isinstance(getattr(child, "value", None), str):
             yield t.cast("ast.expr", child)

@@ -12,6 +12,7 @@ import pathlib
 import re
 import subprocess
 import typing as t
+from collections.abc import Iterable
 
 import pytest
 import yaml
@@ -174,7 +175,7 @@ def find_names(text: str) -> set[str]:
     return {*SNAKE.findall(QUOTED.sub(" ", text)), *(quoted - commands_and_files - DYNAMIC_NAMES)}
 
 
-def for_each_text(texts: t.Iterable[MessageText]) -> t.Any:
+def for_each_text(texts: Iterable[MessageText]) -> t.Any:
     """Parametrize a test with these texts."""
     return pytest.mark.parametrize(
         "message", texts, ids=lambda message: f"{message.path}: {message.text[:50]}"

@@ -14,6 +14,7 @@ import importlib
 import pathlib
 import re
 import typing as t
+from collections.abc import Iterable
 
 import pytest
 import yaml
@@ -50,7 +51,7 @@ def load_yaml(path: pathlib.Path) -> t.Any:
     return yaml.load(path.read_text(), yaml.CSafeLoader)
 
 
-def merge_options(documentation: Spec, fragments: t.Iterable[Spec]) -> Spec:
+def merge_options(documentation: Spec, fragments: Iterable[Spec]) -> Spec:
     """Merge as Ansible does: for each key of an option, the plugin wins, and then the first fragment."""
     options: Spec = {}
     for part in (documentation, *fragments):

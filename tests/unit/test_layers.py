@@ -10,7 +10,7 @@ import graphlib
 import pathlib
 import re
 import tomllib
-import typing as t
+from collections.abc import Iterator
 
 import pytest
 
@@ -410,7 +410,7 @@ def imports(path: pathlib.Path) -> list[str]:
     return list(_imported(path))
 
 
-def _imported(path: pathlib.Path) -> t.Iterator[str]:
+def _imported(path: pathlib.Path) -> Iterator[str]:
     inside = path.is_relative_to(UTILS)
     for node in ast.walk(ast.parse(path.read_text())):
         if isinstance(node, ast.Import):

@@ -14,6 +14,7 @@ import pathlib
 import re
 import shlex
 import typing as t
+from collections.abc import Iterator
 
 import jinja2
 import pytest
@@ -93,7 +94,7 @@ TRUSTED_NAMES = mark_as_trusted(NAMES)
 
 
 @pytest.fixture(autouse=True, scope="module")
-def compile_each_template_once() -> t.Iterator[None]:
+def compile_each_template_once() -> Iterator[None]:
     """Cache Jinja's byte code. Ansible compiles a template again for every evaluation."""
     compile_template, compiled = jinja2.Environment.compile, {}
 

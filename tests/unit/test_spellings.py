@@ -9,6 +9,7 @@ import importlib
 import json
 import re
 import typing as t
+from collections.abc import Iterator
 
 import pytest
 import yaml
@@ -200,7 +201,7 @@ def test_module_given_an_invalid_size_duration_choice_or_config_fails_unchanged_
     assert mentions(result["msg"], *facts.split())
 
 
-def iter_documented_options(documented: dict[str, t.Any] | None) -> t.Iterator[tuple[str, dict[str, t.Any]]]:
+def iter_documented_options(documented: dict[str, t.Any] | None) -> Iterator[tuple[str, dict[str, t.Any]]]:
     for name, option in (documented or {}).items():
         yield name, option
         yield from iter_documented_options(option.get("suboptions"))

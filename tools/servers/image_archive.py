@@ -7,6 +7,7 @@ import io
 import json
 import tarfile
 import typing as t
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -25,7 +26,7 @@ class ArchiveContents:
     tag: str
 
 
-def inspect_archive(archive: Path, binaries: t.Sequence[str]) -> ArchiveContents:
+def inspect_archive(archive: Path, binaries: Sequence[str]) -> ArchiveContents:
     """Return the first of these binaries that the archive's image contains, and the image's tag.
 
     :raises Failure: the file is not an image archive, or the image contains none of the binaries.
@@ -89,7 +90,7 @@ def _read_json(tar: tarfile.TarFile, name: str) -> t.Any:
     return json.load(file)
 
 
-def _list_layer_paths(tar: tarfile.TarFile, layer: str, archive: Path) -> t.Iterator[str]:
+def _list_layer_paths(tar: tarfile.TarFile, layer: str, archive: Path) -> Iterator[str]:
     """Yield the file paths in a layer, which may be compressed with gzip, bzip2 or xz."""
     layer_file = tar.extractfile(layer)
     assert layer_file is not None

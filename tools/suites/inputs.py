@@ -9,7 +9,7 @@ Python files are found by following imports. The tables list what is read or run
 import ast
 import functools
 import typing as t
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from fnmatch import fnmatch
 from pathlib import PurePosixPath
 
@@ -74,7 +74,7 @@ class Digests(t.NamedTuple):
     """The digest of all inputs of a part, and the digest of each test file's inputs."""
 
     whole: str
-    by_test_file: t.Mapping[str, str] = {}
+    by_test_file: Mapping[str, str] = {}
 
 
 def hash_inputs(part: str, *settings: str) -> Digests:

@@ -4,14 +4,14 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable
 
 from ..server.cache_updates import CacheUpdate, build_requests
 from .duty import Duty
 from .grpc import LIST_TIMEOUT_SECONDS
 
 
-def update_cache(duty: Duty, updates: t.Iterable[CacheUpdate], port: int = 0) -> None:
+def update_cache(duty: Duty, updates: Iterable[CacheUpdate], port: int = 0) -> None:
     """Send updates as they are produced, or raise CallFailed. Earlier batches then stay applied.
 
     The broker acknowledges a record that it cannot decode, and only logs the error.

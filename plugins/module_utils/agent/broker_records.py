@@ -7,6 +7,7 @@ from __future__ import annotations
 import functools
 import os
 import typing as t
+from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from ..server.mqtt_records import TENANT, Topic, build_request, decode_topic
 from ..server.protocol import MalformedReply
@@ -24,7 +25,7 @@ def read_broker_id(settings: Settings) -> int:
     return int(os.environ.get(str(PROFILE.node_id_env_var)) or read_config(settings.config_file)["broker_id"])
 
 
-def decode_readable(records: t.Iterable[bytes], decode: t.Callable[[bytes], T]) -> t.Iterator[T]:
+def decode_readable(records: Iterable[bytes], decode: Callable[[bytes], T]) -> Iterator[T]:
     """Yield the records that can be decoded, so that a damaged record does not hide the others."""
     for record in records:
         try:
@@ -44,7 +45,7 @@ def find_leader(duty: Duty, group: str) -> Endpoint:
     return get_leaders(duty).find(group)
 
 
-def read_topics(duty: Duty, names: t.Sequence[str]) -> dict[str, Topic]:
+def read_topics(duty: Duty, names: Sequence[str]) -> dict[str, Topic]:
     """Return those of these topics that exist, with their shards, or raise CallFailed."""
     leader, topics = find_leader(duty, METADATA), {}
     for name in names:

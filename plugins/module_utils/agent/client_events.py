@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import time
-import typing as t
+from collections.abc import Iterable, Iterator
 
 from ..server import engine_reads
 from ..server.client_events import Event, decode_event
@@ -40,7 +40,7 @@ class EventReader:
     def __del__(self) -> None:
         self._close()
 
-    def read(self) -> t.Iterator[Event]:
+    def read(self) -> Iterator[Event]:
         """Yield the events that the last call has not reached."""
         for shard, offset in self._next.items():
             if offset is None and not self._read_offsets(shard):
@@ -51,7 +51,7 @@ class EventReader:
                 self._next[shard] = offset = messages[-1].offset + 1
                 yield from _decode(messages)
 
-    def read_earlier(self, since_ms: int, max_span_ms: float) -> t.Iterator[Event]:
+    def read_earlier(self, since_ms: int, max_span_ms: float) -> Iterator[Event]:
         """Yield the events from before the first ``read``, each shard's latest first.
 
         :param max_span_ms: omit the events that are this much older than their shard's latest.
@@ -64,7 +64,7 @@ class EventReader:
                     break
                 yield event
 
-    def _read_backwards(self, shard: str, offsets: range) -> t.Iterator[Event]:
+    def _read_backwards(self, shard: str, offsets: range) -> Iterator[Event]:
         deadline = time.monotonic() + READ_SECONDS
         for end in range(offsets.stop, offsets.start, -PAGE_MESSAGES):
             offset, events = max(offsets.start, end - PAGE_MESSAGES), list[Event]()
@@ -102,5 +102,5 @@ class EventReader:
         self._socket = None
 
 
-def _decode(messages: t.Iterable[Message]) -> t.Iterator[Event]:
+def _decode(messages: Iterable[Message]) -> Iterator[Event]:
     return filter(None, (decode_event(each.servers_payload) for each in messages if each.servers_payload))

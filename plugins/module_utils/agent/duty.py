@@ -14,6 +14,7 @@ import sys
 import threading
 import time
 import typing as t
+from collections.abc import Callable
 
 from ..base.redact import format_safe_excerpt
 from .grpc import CallFailed, Endpoint
@@ -126,7 +127,7 @@ class Duty:
             self.log(text or "works again")
         self.problem = text
 
-    def start_thread(self, function: t.Callable[..., object], *arguments: object) -> threading.Thread:
+    def start_thread(self, function: Callable[..., object], *arguments: object) -> threading.Thread:
         """Run a function in a thread until it returns. An error is reported, and starts it again."""
 
         def supervise() -> None:
@@ -165,7 +166,7 @@ class Duty:
         while not self.pod.is_listening(port):
             self.wait(f"starting: the server has not opened port {port}", poll_seconds)
 
-    def retry(self, attempt: t.Callable[[], T]) -> T:
+    def retry(self, attempt: Callable[[], T]) -> T:
         """Repeat a function until none of its calls fails, and return its result."""
         log_at = time.monotonic() + 1
         while True:
@@ -178,7 +179,7 @@ class Duty:
                     log_at = time.monotonic() + 20
 
 
-def start_thread(function: t.Callable[..., object], *arguments: object) -> threading.Thread:
+def start_thread(function: Callable[..., object], *arguments: object) -> threading.Thread:
     """Start a thread that does not keep the agent from exiting. A duty uses ``Duty.start_thread``."""
     thread = threading.Thread(target=function, args=arguments, daemon=True)
     thread.start()

@@ -13,6 +13,7 @@ import re
 import socket
 import time
 import typing as t
+from collections.abc import Iterator
 
 from ..server import admin_lists, metrics, protocol
 from ..server.content import RecordStreamDecoder
@@ -65,7 +66,7 @@ class Endpoint:
             protocol.raise_if_call_failed(status, headers, body)
             return protocol.extract_first_message(body)
 
-    def stream(self, call: GrpcCall, timeout_seconds: float = LIST_TIMEOUT_SECONDS) -> t.Iterator[bytes]:
+    def stream(self, call: GrpcCall, timeout_seconds: float = LIST_TIMEOUT_SECONDS) -> Iterator[bytes]:
         """Yield the records of a list as they arrive. The list is complete only if no error follows."""
         records: list[bytes] = []
         decoder = RecordStreamDecoder(records.append)
@@ -81,14 +82,14 @@ class Endpoint:
         with self._request_admin_api(path, body, timeout_seconds) as chunks:
             return _join(chunks)
 
-    def stream_chunks(self, path: str, timeout_seconds: float) -> t.Iterator[bytes]:
+    def stream_chunks(self, path: str, timeout_seconds: float) -> Iterator[bytes]:
         """Yield the body of a reply of any length as it arrives."""
         with self._request_admin_api(path, None, timeout_seconds) as chunks:
             yield from chunks
 
     def stream_rows(
         self, path: str, body: bytes | None = None, timeout_seconds: float = TIMEOUT_SECONDS
-    ) -> t.Iterator[admin_lists.Row]:
+    ) -> Iterator[admin_lists.Row]:
         """Yield the rows of a list of the admin API as they arrive. A body is JSON."""
         with self._request_admin_api(path, body, timeout_seconds) as chunks:
             yield from admin_lists.split_rows(chunks)
@@ -128,7 +129,7 @@ class Endpoint:
     @contextlib.contextmanager
     def _request_admin_api(
         self, path: str, body: bytes | None, timeout_seconds: float
-    ) -> t.Iterator[t.Iterator[bytes]]:
+    ) -> Iterator[Iterator[bytes]]:
         with self.request(path, body, timeout_seconds, _JSON_HEADERS) as (status, _headers, chunks):
             if status != 200:
                 raise ValueError(f"The server answered with HTTP {status}.")
@@ -141,7 +142,7 @@ class Endpoint:
         body: bytes | None,
         timeout_seconds: float,
         headers: dict[str, str] = GRPC_WEB_HEADERS,
-    ) -> t.Iterator[tuple[int, dict[str, str], t.Iterator[bytes]]]:
+    ) -> Iterator[tuple[int, dict[str, str], Iterator[bytes]]]:
         """Yield a reply's HTTP status, headers and chunks. A ValueError in the block fails the call."""
         deadline = time.monotonic() + timeout_seconds
         if time.monotonic() - self._used_at > 1.5:  # a server that has restarted would fail the call
@@ -172,7 +173,7 @@ class Endpoint:
         return CallFailed(f"{method} at {self.address}: {cause}", str(error))
 
 
-def _join(chunks: t.Iterator[bytes]) -> bytes:
+def _join(chunks: Iterator[bytes]) -> bytes:
     body = bytearray()
     for chunk in chunks:
         body += chunk

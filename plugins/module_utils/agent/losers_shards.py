@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable
 
 from ..server import shard_records, shards
 from ..server.mqtt_records import TENANT, StoredTopic, Topic
@@ -33,7 +33,7 @@ class LosersShards:
         times = self._created_at.get(hash(topic.name), {})
         return [name for name, at in times.items() if abs(at - topic.created_at) <= RACE_SECONDS]
 
-    def update(self, topics: t.Iterable[StoredTopic], existing: Names, leader: Endpoint) -> None:
+    def update(self, topics: Iterable[StoredTopic], existing: Names, leader: Endpoint) -> None:
         """Examine the new shards, or raise CallFailed. ``leader`` leads the shards' raft group."""
         unnamed, shared_names = dict(existing), set()
         for stored in topics:

@@ -6,11 +6,11 @@ from __future__ import annotations
 
 import os
 import signal
-import typing as t
+from collections.abc import Iterable
 
 
 def start_process(
-    command: list[str], overrides: dict[str, str] | None = None, files: t.Iterable[int] = ()
+    command: list[str], overrides: dict[str, str] | None = None, files: Iterable[int] = ()
 ) -> int:
     """Start a program with the container's variables and these overrides, and return its process ID.
 

@@ -9,6 +9,7 @@ import json
 import os
 import pathlib
 import typing as t
+from collections.abc import Mapping
 
 from .volume.file_sync import sync_path
 
@@ -39,7 +40,7 @@ class RecordMarks:
         names = (path.name for path in self._folder.glob(f"{MARK_PREFIX}*"))
         return [name for name in names if not name.startswith(self._own_prefix)]
 
-    def add(self, indexes: t.Mapping[str, int]) -> None:
+    def add(self, indexes: Mapping[str, int]) -> None:
         """Mark these raft groups, unless they have a mark."""
         for group in indexes.keys() - self.list_own().values():
             (self._folder / f"{self._own_prefix}{group}.{indexes[group]}").touch()
@@ -49,7 +50,7 @@ class RecordMarks:
         """Accept the missing records of a mark."""
         (self._folder / name).unlink(missing_ok=True)
 
-    def advance(self, applied: t.Mapping[str, int], is_due: bool) -> None:
+    def advance(self, applied: Mapping[str, int], is_due: bool) -> None:
         """Store these indexes as checked, if that is due or if they have moved far enough."""
         moves = (abs(index - self.checked.get(group, -STEP_ENTRIES)) for group, index in applied.items())
         if is_due or max(moves, default=0) >= STEP_ENTRIES:

@@ -20,6 +20,7 @@ import math
 import threading
 import time
 import typing as t
+from collections.abc import Iterator
 
 from ..server import deliveries
 from ..server.admin_lists import Row
@@ -40,7 +41,7 @@ TURN_READS = 50  # after this many positions, a check lets those of other client
 REST_FACTOR = 5  # the pause after reading the positions, relative to the processor time used
 METRICS_SECONDS, METRICS_REST_FACTOR = 60, 50  # the pause is relative to the time of the broker's reply
 
-Check = t.Iterator[None]  # yields after each read
+Check = Iterator[None]  # yields after each read
 
 
 class _Position(t.NamedTuple):
@@ -99,7 +100,7 @@ class Redelivery:
             absence.ended_at = min(absence.ended_at, returned_at)
 
     @contextlib.contextmanager
-    def _count_failed_read(self) -> t.Iterator[None]:
+    def _count_failed_read(self) -> Iterator[None]:
         try:
             yield
         except CallFailed:

@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import queue
 import time
-import typing as t
+from collections.abc import Callable
 
 from ..server import admin_lists, deliveries
 from ..server.admin_lists import Row
@@ -75,7 +75,7 @@ class Rewinds:
         update_cache(self._duty, updates)
 
 
-def _wait(is_done: t.Callable[[], bool]) -> None:
+def _wait(is_done: Callable[[], bool]) -> None:
     deadline = time.monotonic() + DECOY_SECONDS
     while time.monotonic() < deadline:
         with contextlib.suppress(CallFailed):

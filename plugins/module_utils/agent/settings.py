@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import typing as t
+from collections.abc import Mapping, Sequence
 
 from ..server.profiles import PROFILES
 
@@ -19,7 +20,7 @@ LAST_WORKING_DIR = "/robustmq/last-working"  # has the certificate with which a 
 class Settings(t.NamedTuple):
     """The agent's first argument. The server's command follows it."""
 
-    duties: t.Sequence[str]  # in the order in which they prepare the start and admit clients
+    duties: Sequence[str]  # in the order in which they prepare the start and admit clients
     data_dir: str = PROFILE.data_dir
     config_file: str = f"{PROFILE.config_dir}/{PROFILE.config_file}"
     memory_dir: str = "/dev/shm"
@@ -27,7 +28,7 @@ class Settings(t.NamedTuple):
     grpc_port: int = PROFILE.grpc_port
     http_port: int = PROFILE.http_port or 0
     mqtt_port: int = 1883
-    options: t.Mapping[str, t.Mapping[str, t.Any]] = {}  # a duty's name -> the arguments of its class
+    options: Mapping[str, Mapping[str, t.Any]] = {}  # a duty's name -> the arguments of its class
 
     def format(self) -> str:
         """Return the argument, without the fields that have their default."""

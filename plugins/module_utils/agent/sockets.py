@@ -9,6 +9,7 @@ import socket
 import threading
 import time
 import typing as t
+from collections.abc import Sequence
 
 
 class DeadlineSocket(socket.socket):
@@ -39,7 +40,7 @@ class _Lookup(threading.Thread):
     def __init__(self, host: str, port: int) -> None:
         super().__init__(daemon=True)
         self.key, self.done = (host, port), threading.Event()
-        self.addresses: t.Sequence[t.Any] = ()
+        self.addresses: Sequence[t.Any] = ()
 
     def run(self) -> None:
         try:
@@ -49,14 +50,14 @@ class _Lookup(threading.Thread):
             self.done.set()
 
 
-def _list_addresses(host: str, port: int, flags: int = 0) -> t.Sequence[t.Any]:
+def _list_addresses(host: str, port: int, flags: int = 0) -> Sequence[t.Any]:
     try:
         return socket.getaddrinfo(host.encode(), port, type=socket.SOCK_STREAM, flags=flags)
     except (OSError, OverflowError):
         return ()
 
 
-def _resolve(host: str, port: int, timeout_seconds: float) -> t.Sequence[t.Any]:
+def _resolve(host: str, port: int, timeout_seconds: float) -> Sequence[t.Any]:
     if addresses := _list_addresses(host, port, socket.AI_NUMERICHOST):
         return addresses
     new = _Lookup(host, port)

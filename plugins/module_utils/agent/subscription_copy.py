@@ -10,6 +10,7 @@ import os
 import pathlib
 import time
 import typing as t
+from collections.abc import Iterable, Iterator
 
 from ..server.admin_lists import Row, is_subscription
 
@@ -25,11 +26,11 @@ class SubscriptionCopy:
         header = next(self._read_lines(), None)
         return header if isinstance(header, int) and 0 < header < 2**63 else None
 
-    def read_rows(self) -> t.Iterator[Row]:
+    def read_rows(self) -> Iterator[Row]:
         """Yield the subscriptions."""
         return filter(is_subscription, self._read_lines())
 
-    def write(self, rows: t.Iterable[Row]) -> None:
+    def write(self, rows: Iterable[Row]) -> None:
         """Replace the copy, unless the rows end with an error."""
         draft = self._path.with_suffix(".new")
         try:
@@ -42,7 +43,7 @@ class SubscriptionCopy:
         finally:
             draft.unlink(missing_ok=True)
 
-    def _read_lines(self) -> t.Iterator[t.Any]:
+    def _read_lines(self) -> Iterator[t.Any]:
         with contextlib.suppress(OSError), self._path.open("rb") as file:
             for line in file:
                 with contextlib.suppress(ValueError, RecursionError):

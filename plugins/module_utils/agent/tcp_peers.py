@@ -12,7 +12,7 @@ import errno
 import os
 import socket
 import struct
-import typing as t
+from collections.abc import Iterable
 
 MAX_RETRANSMISSIONS = 2  # about 1.5 seconds without an acknowledgement, on a fast network
 _NETLINK_SOCK_DIAG, _SOCK_DIAG_BY_FAMILY, _DUMP_REQUEST, _ESTABLISHED = 4, 20, 0x301, 1
@@ -54,7 +54,7 @@ class Peers:
             return parse_table(table)
 
 
-def parse_table(lines: t.Iterable[bytes]) -> dict[bytes, bool]:
+def parse_table(lines: Iterable[bytes]) -> dict[bytes, bool]:
     """Return the peers in the lines of ``/proc/net/tcp``."""
     peers = {}
     for line in lines:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
@@ -58,7 +59,7 @@ class RetentionPolicy:
 DEFAULT_SCHEDULED_RETENTION = RetentionPolicy(keep_last=7, keep_daily=7, keep_weekly=4, only_scheduled=True)
 
 
-def select_expired_backup_ids(backups: t.Sequence[RetentionCandidate], policy: RetentionPolicy) -> list[str]:
+def select_expired_backup_ids(backups: Sequence[RetentionCandidate], policy: RetentionPolicy) -> list[str]:
     """Return the IDs of the backups that the policy allows deleting, oldest first.
 
     Only verified backups count towards the policy's limits. An unverified backup expires once a newer
@@ -92,9 +93,9 @@ def select_expired_backup_ids(backups: t.Sequence[RetentionCandidate], policy: R
 
 
 def _select_newest_per_period(
-    newest_first: t.Sequence[RetentionCandidate],
+    newest_first: Sequence[RetentionCandidate],
     period_count: int,
-    format_period: t.Callable[[datetime], str],
+    format_period: Callable[[datetime], str],
 ) -> set[str]:
     id_by_period: dict[str, str] = {}
     for backup in newest_first:
@@ -103,7 +104,7 @@ def _select_newest_per_period(
     return set(newest_ids[:period_count])
 
 
-def format_backup_ids(backup_ids: t.Sequence[str]) -> str:
+def format_backup_ids(backup_ids: Sequence[str]) -> str:
     """Return ``backup A`` or ``backups A, B``. Of a long list, only the first IDs are named."""
     text = f"backup{'s' if len(backup_ids) > 1 else ''} {', '.join(backup_ids[:MAX_NAMED_BACKUPS])}"
     unnamed_count = len(backup_ids) - MAX_NAMED_BACKUPS
@@ -183,7 +184,7 @@ def build_backup_row(
     }
 
 
-def warn_about_lost_signing_key(backups: t.Sequence[StoredBackup]) -> list[Reason]:
+def warn_about_lost_signing_key(backups: Sequence[StoredBackup]) -> list[Reason]:
     """Return a warning if any existing backup is signed, or else an empty list.
 
     Call this after creating a new signing key, because that key cannot verify the older signatures.
@@ -202,7 +203,7 @@ def warn_about_lost_signing_key(backups: t.Sequence[StoredBackup]) -> list[Reaso
 
 
 def warn_about_legacy_signatures(
-    backups: t.Iterable[StoredBackup], signing_keys: SigningKeys | None
+    backups: Iterable[StoredBackup], signing_keys: SigningKeys | None
 ) -> list[Reason]:
     """Return warnings about the backups and restore test records that only a ``LegacyKey`` matches."""
     subjects_by_flaw: dict[str, list[str]] = {}
@@ -238,7 +239,7 @@ def _find_legacy_signature(backup: StoredBackup, signing_keys: SigningKeys | Non
     return f"the restore test of backup {backup.id}", flaw
 
 
-def find_key_flaw(signing_keys: SigningKeys | None, is_signed: t.Callable[[SigningKeys], object]) -> str:
+def find_key_flaw(signing_keys: SigningKeys | None, is_signed: Callable[[SigningKeys], object]) -> str:
     """Return the flaw of the ``LegacyKey`` that made a signature. The result is empty for any other key.
 
     :param is_signed: returns whether one of the given keys made the signature.
@@ -260,7 +261,7 @@ def build_legacy_signature_warning(subject: str, flaw: str) -> Reason:
 
 
 def check_backup_freshness(
-    rows: t.Sequence[Object], max_backup_hours: int, max_drill_days: int, now: float
+    rows: Sequence[Object], max_backup_hours: int, max_drill_days: int, now: float
 ) -> list[Refused]:
     """Check that the newest backup and the last restore test are recent enough to allow a cluster update.
 
@@ -290,7 +291,7 @@ def check_backup_freshness(
     return refusals
 
 
-def warn_if_recent_backups_are_incomplete(rows: t.Sequence[Object], max_backup_hours: int) -> list[Reason]:
+def warn_if_recent_backups_are_incomplete(rows: Sequence[Object], max_backup_hours: int) -> list[Reason]:
     """Return a warning if only incomplete backups satisfy the age limit."""
     recent = [row for row in rows if row["counts"] and row["age_seconds"] < max_backup_hours * 3600]
     if not recent or any(row["complete"] for row in recent):
@@ -300,7 +301,7 @@ def warn_if_recent_backups_are_incomplete(rows: t.Sequence[Object], max_backup_h
 
 
 def merge_backup_lists(
-    preferred: t.Sequence[StoredBackup], fallback: t.Sequence[StoredBackup], signing_keys: SigningKeys | None
+    preferred: Sequence[StoredBackup], fallback: Sequence[StoredBackup], signing_keys: SigningKeys | None
 ) -> list[StoredBackup]:
     """Merge two lists of backups into one, newest first.
 

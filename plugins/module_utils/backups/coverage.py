@@ -8,8 +8,8 @@ data makes the other replicas discard their data.
 
 from __future__ import annotations
 
-import typing as t
 from collections import defaultdict
+from collections.abc import Container, Iterable, Sequence
 from dataclasses import replace
 
 from ..base.redact import sanitize_line
@@ -27,7 +27,7 @@ _LOCATION_TEXT_BY_REASON = {
 
 
 def summarize_shard_coverage(
-    shards: t.Iterable[Shard], member_ids: t.Container[int], ids_with_own_copy: t.Container[int]
+    shards: Iterable[Shard], member_ids: Container[int], ids_with_own_copy: Container[int]
 ) -> ShardSummary:
     """Return a summary of which message shards a backup can restore.
 
@@ -53,14 +53,14 @@ def summarize_shard_coverage(
     return _sort_into_summary(rows)
 
 
-def _sort_into_summary(rows: t.Sequence[ShardGroup]) -> ShardSummary:
+def _sort_into_summary(rows: Sequence[ShardGroup]) -> ShardSummary:
     return ShardSummary(
         tuple(row for row in rows if not row.reason), tuple(row for row in rows if row.reason)
     )
 
 
 def reassign_member_shards(
-    summary: ShardSummary | None, member_ids: t.Container[int], ids_with_own_copy: t.Container[int]
+    summary: ShardSummary | None, member_ids: Container[int], ids_with_own_copy: Container[int]
 ) -> ShardSummary | None:
     """Return the summary for a restore in which other members get their own copy than the backup planned."""
     if summary is None:

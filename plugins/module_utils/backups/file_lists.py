@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Container
 from dataclasses import replace
 
 from ..records.manifest import Manifest
@@ -22,7 +23,7 @@ SIGNATURE_MARGIN_BYTES = 1000  # the real signature compresses to a slightly dif
 VolumeT = t.TypeVar("VolumeT", bound=Volume)
 
 
-def shorten_file_lists(manifest: Manifest, kept_paths: t.Container[str]) -> Manifest:
+def shorten_file_lists(manifest: Manifest, kept_paths: Container[str]) -> Manifest:
     """Return the manifest, with one hash in place of each volume's file list if it is too large to store.
 
     A restore then still detects any difference, but cannot name the file.

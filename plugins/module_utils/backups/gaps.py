@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Collection
 
 from ..base.errors import end_sentence
 from ..base.redact import sanitize_line
@@ -14,7 +14,7 @@ from ..records.manifest import ON_BROKER, Manifest, ShardSummary
 from . import coverage
 
 
-def format_member_list(ordinals: t.Collection[int]) -> str:
+def format_member_list(ordinals: Collection[int]) -> str:
     """Format member ordinals for a message, such as ``member 2`` or ``members 1, 2, 3 and the broker``."""
     if BROKER_ID in ordinals:
         members = set(ordinals) - {BROKER_ID}

@@ -13,6 +13,7 @@ from __future__ import annotations
 import itertools
 import re
 import typing as t
+from collections.abc import Iterator, Sequence
 
 from ..base.untrusted import INVISIBLE_CHARACTERS, decode_text_file
 from ..cluster.model import Reason
@@ -140,7 +141,7 @@ def _split_lines(text: str) -> list[str]:
     return [line for raw in re.split(r"[\r\n]+", text) if (line := raw.strip(_PADDING))]
 
 
-def _separate_comments(lines: t.Sequence[str]) -> tuple[set[str], list[str]]:
+def _separate_comments(lines: Sequence[str]) -> tuple[set[str], list[str]]:
     """Return the comment lines, and the other lines without a comment at their end."""
     if len(lines) == 1 and len(lines[0].split()) == 1:
         return set(), list(lines)  # a generated password can start with #
@@ -149,7 +150,7 @@ def _separate_comments(lines: t.Sequence[str]) -> tuple[set[str], list[str]]:
     return comments, [match[1] if (match := _KEY_WITH_COMMENT.fullmatch(line)) else line for line in others]
 
 
-def warn_about_text_lines(keys: t.Sequence[bytes]) -> list[Reason]:
+def warn_about_text_lines(keys: Sequence[bytes]) -> list[Reason]:
     """Return a warning if the key file has a title line, or if the key that signs looks like a sentence."""
     if any(isinstance(key, LegacyKey) and key.flaw == TITLE_FLAW for key in keys):
         text = (
@@ -168,20 +169,20 @@ def warn_about_text_lines(keys: t.Sequence[bytes]) -> list[Reason]:
     return [Reason("signing_key_legacy", text)]
 
 
-def _list_keys_below_titles(key_lines: t.Sequence[str]) -> list[bytes]:
+def _list_keys_below_titles(key_lines: Sequence[str]) -> list[bytes]:
     """Return the result of ``_list_keys``, in which the keys that contain a title only verify."""
     own = _list_keys(key_lines[_count_titles(key_lines) :])
     return [*own, *(LegacyKey.create(key, TITLE_FLAW) for key in _list_keys(key_lines) if key not in own)]
 
 
-def _count_titles(key_lines: t.Sequence[str]) -> int:
+def _count_titles(key_lines: Sequence[str]) -> int:
     """Return the number of lines of text above the first generated key; 0 if there is no such key."""
     rest = list(itertools.dropwhile(_TEXT_LINE.fullmatch, key_lines))
     has_key = rest and len(rest[0]) >= MIN_KEY_BYTES and not any(PEM_HEADER in line for line in key_lines)
     return len(key_lines) - len(rest) if has_key else 0
 
 
-def _find_prose(lines: t.Sequence[str]) -> set[str]:
+def _find_prose(lines: Sequence[str]) -> set[str]:
     """Return the comments, the titles, and the headings below the line that signs."""
     comments, key_lines = _separate_comments(lines)
     count = _count_titles(key_lines)
@@ -189,7 +190,7 @@ def _find_prose(lines: t.Sequence[str]) -> set[str]:
     return found.difference(key_lines[count : count + 1])
 
 
-def _list_keys(key_lines: t.Sequence[str]) -> list[bytes]:
+def _list_keys(key_lines: Sequence[str]) -> list[bytes]:
     """Return the keys that the lines contain, starting with the key that signs.
 
     A key of several lines ends where the file ends, and newer keys may have been added above it.
@@ -208,7 +209,7 @@ def _list_keys(key_lines: t.Sequence[str]) -> list[bytes]:
     return [key for key in keys if len(key) >= MIN_KEY_BYTES]
 
 
-def _list_earlier_file_contents(text: str) -> t.Iterator[bytes]:
+def _list_earlier_file_contents(text: str) -> Iterator[bytes]:
     """Yield the bytes that the file may have had before lines were added at its top, or it was saved again.
 
     Every result contains a key, so none of them is easier to guess than that key.

@@ -23,6 +23,7 @@ from __future__ import annotations
 
 import itertools
 import typing as t
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from ..records.manifest import LastLogIndexBounds, LogEndsByGroup, RestoreLayout
 
@@ -39,15 +40,15 @@ class VolumeCopySet(t.NamedTuple):
     """
 
     ordinals: tuple[int, ...]  # all members, with or without a copy
-    leaders: t.Mapping[str, int]  # by raft group
-    log_ends: t.Mapping[int, LogEndsByGroup]  # of the usable copies
+    leaders: Mapping[str, int]  # by raft group
+    log_ends: Mapping[int, LogEndsByGroup]  # of the usable copies
     # The copies that contain every write from before the backup. The main copy comes first.
     caught_up_ordinals: tuple[int, ...]
     retained_entries: int  # how many log entries a leader keeps
 
 
 def plan_copy_order(
-    ordinals: t.Iterable[int], leaders: t.Mapping[str, int], recent_writes: t.Mapping[str, int]
+    ordinals: Iterable[int], leaders: Mapping[str, int], recent_writes: Mapping[str, int]
 ) -> list[list[int]]:
     """Return the order in which to copy the members' volumes, as a list of stages.
 
@@ -68,7 +69,7 @@ def plan_copy_order(
     return [stage for stage in (followers, *([ordinal] for ordinal in ordered_leaders)) if stage]
 
 
-def choose_restore_layout(copies: VolumeCopySet, shard_counts: t.Mapping[int, int]) -> RestoreLayout:
+def choose_restore_layout(copies: VolumeCopySet, shard_counts: Mapping[int, int]) -> RestoreLayout:
     """Choose which volume copy each member is restored from.
 
     Of all choices that are safe for raft, return the one that keeps the most message shards. A safe choice
@@ -100,7 +101,7 @@ def explain_inconsistent_copies(copies: VolumeCopySet) -> str:
     return result if isinstance(result, str) else ""
 
 
-def _list_copy_to_member_assignments(copies: VolumeCopySet) -> t.Iterator[dict[int, int]]:
+def _list_copy_to_member_assignments(copies: VolumeCopySet) -> Iterator[dict[int, int]]:
     """Yield each possible assignment of volume copies to members.
 
     In each assignment, some members get their own copy, and all other members get one shared copy.
@@ -113,7 +114,7 @@ def _list_copy_to_member_assignments(copies: VolumeCopySet) -> t.Iterator[dict[i
 
 
 def _evaluate_copy_to_member_assignment(
-    copies: VolumeCopySet, copy_of: t.Mapping[int, int]
+    copies: VolumeCopySet, copy_of: Mapping[int, int]
 ) -> RestoreLayout | str:
     """Check whether it is safe for raft to restore each member from the copy that ``copy_of`` assigns.
 
@@ -154,12 +155,12 @@ def _evaluate_copy_to_member_assignment(
     )
 
 
-def _has_longest_log(ordinal: int, ends: t.Mapping[int, LastLogIndexBounds]) -> bool:
+def _has_longest_log(ordinal: int, ends: Mapping[int, LastLogIndexBounds]) -> bool:
     return all(other == ordinal or ends[ordinal].at_least >= end.at_most for other, end in ends.items())
 
 
 def have_first_members_caught_up(
-    log_ends: t.Sequence[t.Mapping[str, int] | None], longest: t.Mapping[str, int]
+    log_ends: Sequence[Mapping[str, int] | None], longest: Mapping[str, int]
 ) -> bool:
     """Return whether the members that a restore starts first have all caught up.
 

@@ -10,19 +10,19 @@ each backup writes its ID into the cluster's data, where the next backup looks f
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from ..records.manifest import Lineage, Manifest
 from .manifests import StoredBackup
 
 
-def find_previous(signed: t.Iterable[Manifest]) -> Manifest | None:
+def find_previous(signed: Iterable[Manifest]) -> Manifest | None:
     """Return the manifest that was written last, of any backup method; None if there is none."""
     return max(signed, key=lambda manifest: (manifest.sequence, manifest.id), default=None)
 
 
-def sort_newest_first(backups: t.Sequence[StoredBackup]) -> list[StoredBackup]:
+def sort_newest_first(backups: Sequence[StoredBackup]) -> list[StoredBackup]:
     """Return the backups by their time. Within a lineage, the order of the runs wins over the clock."""
     by_time = sorted(backups, key=lambda backup: backup.id, reverse=True)
     places: dict[str, list[int]] = {}

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Collection, Container
 
 from ..base.aliases import Object
 from ..base.errors import Refused
@@ -80,7 +80,7 @@ def warn_about_snapshots_on_nodes(manifest: Manifest) -> list[Reason]:
     return [Reason("snapshots_on_nodes", text)] if nodes else []
 
 
-def replace_lost_copies(manifest: Manifest, lost: t.Collection[int]) -> Manifest:
+def replace_lost_copies(manifest: Manifest, lost: Collection[int]) -> Manifest:
     """Return the manifest with a restore layout that needs none of the lost copies.
 
     :raises Refused: the remaining copies cannot restore the cluster.
@@ -99,7 +99,7 @@ def replace_lost_copies(manifest: Manifest, lost: t.Collection[int]) -> Manifest
     return manifests.replace_restore_layout(manifest, layout.choose_restore_layout(copies, {}))
 
 
-def _read_copy_set(manifest: Manifest, ordinals: t.Container[int]) -> VolumeCopySet | None:
+def _read_copy_set(manifest: Manifest, ordinals: Container[int]) -> VolumeCopySet | None:
     """Return the raft facts about these copies; None if the manifest does not have them in a valid form."""
     stored, profile = manifest.layout, PROFILES.get(manifest.cluster.profile)
     log_ends = {ordinal: ends for ordinal, ends in stored.log_ends.items() if ordinal in ordinals}

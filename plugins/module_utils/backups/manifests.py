@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
 from ..base.aliases import Object
@@ -88,7 +89,7 @@ class StoredCopy(t.NamedTuple):
 
 
 def parse_stored_backup(
-    files: t.Mapping[str, str], backup_id: str, found_in: str, finished: bool = True
+    files: Mapping[str, str], backup_id: str, found_in: str, finished: bool = True
 ) -> StoredBackup:
     """Return the backup that these files describe, also if they are damaged.
 

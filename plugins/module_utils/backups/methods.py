@@ -9,6 +9,7 @@ to a method by name.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterator, Mapping, Sequence
 
 from ..base.aliases import Object, Options
 from ..base.errors import Refused
@@ -92,7 +93,7 @@ class BackupMethod(t.Protocol):
         self,
         kube: Kube,
         ref: BackupRef,
-        locations: t.Mapping[str, Location],
+        locations: Mapping[str, Location],
         runner: JobRunner | None,
         listed_ids: set[str] | None = None,
     ) -> dict[str, bool]:
@@ -106,7 +107,7 @@ class BackupMethod(t.Protocol):
     # Reading, for a restore, a restore test or the verification of a backup
 
     def explain_unreadable_copies(
-        self, runner: JobRunner, ref: BackupRef, locations: t.Sequence[Location], is_clone: bool
+        self, runner: JobRunner, ref: BackupRef, locations: Sequence[Location], is_clone: bool
     ) -> list[str]:
         """Return for each stored copy why it cannot be read now, or an empty string if it can.
 
@@ -139,8 +140,8 @@ class BackupMethod(t.Protocol):
     # Deleting
 
     def delete_backups(
-        self, runner: JobRunner, ref: BackupRef, now: str, expired: t.Sequence[Manifest]
-    ) -> t.Iterator[Manifest]:
+        self, runner: JobRunner, ref: BackupRef, now: str, expired: Sequence[Manifest]
+    ) -> Iterator[Manifest]:
         """Delete the stored data of expired backups, and yield each manifest once its data is deleted.
 
         :param ref: names the Jobs.
@@ -149,7 +150,7 @@ class BackupMethod(t.Protocol):
         """
 
 
-METHODS: t.Mapping[str, BackupMethod] = {"snapshot": snapshot, "restic": restic}
+METHODS: Mapping[str, BackupMethod] = {"snapshot": snapshot, "restic": restic}
 DEFAULT_METHOD, REPOSITORY_METHOD = "snapshot", "restic"
 
 

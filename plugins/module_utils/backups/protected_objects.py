@@ -8,7 +8,7 @@ objects that it names, wherever it was found, and an unsigned or unreadable mani
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable
 
 from ..base.aliases import Object
 from ..k8s.objects import get_annotations
@@ -31,9 +31,9 @@ class ProtectedObjects:
     def __init__(
         self,
         cluster_name: str,
-        backups: t.Iterable[StoredBackup],
+        backups: Iterable[StoredBackup],
         signing_keys: SigningKeys | None,
-        objects: t.Iterable[Object],
+        objects: Iterable[Object],
     ) -> None:
         self._cluster_name = cluster_name
         finished = [backup for backup in backups if backup.is_finished]

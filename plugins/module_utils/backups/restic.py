@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import contextlib
 import time
-import typing as t
+from collections.abc import Mapping, Sequence
 
 from ..base.aliases import Object, Options
 from ..base.errors import BadInput, Refused
@@ -179,7 +179,7 @@ def is_part_of_copy(location: Location, obj: Object) -> bool:
 def find_copies(
     kube: Kube,
     ref: BackupRef,
-    locations: t.Mapping[str, Location],
+    locations: Mapping[str, Location],
     runner: JobRunner | None,
     listed_ids: set[str] | None = None,
 ) -> dict[str, bool]:
@@ -198,7 +198,7 @@ def find_copies(
 
 
 def explain_unreadable_copies(
-    runner: JobRunner, ref: BackupRef, locations: t.Sequence[Location], is_clone: bool
+    runner: JobRunner, ref: BackupRef, locations: Sequence[Location], is_clone: bool
 ) -> list[str]:
     """Return a message for each copy, which is empty if the repository contains that copy.
 

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import secrets
-import typing as t
+from collections.abc import Sequence
 from dataclasses import replace
 
 from ..base.errors import Refused
@@ -70,7 +70,7 @@ def list_other_clusters(runner: JobRunner, ref: BackupRef) -> list[str]:
     )
 
 
-def _print_manifests(runner: JobRunner, job_name: str, snapshot_ids: t.Sequence[str]) -> dict[str, str]:
+def _print_manifests(runner: JobRunner, job_name: str, snapshot_ids: Sequence[str]) -> dict[str, str]:
     """Return the content of each ``SNAPSHOT/FILE`` that one Job could read.
 
     Files are missing if the user's image has no shell or needs its entrypoint, or if the log was rotated.

@@ -9,7 +9,7 @@ command. A command that depends on an earlier command's output cannot share its 
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Collection, Container, Iterator, Sequence
 
 from ..base.aliases import Object
 from ..base.errors import Refused, TimedOut, end_sentence
@@ -35,8 +35,8 @@ APPEND_ONLY_ADVICE = (
 
 
 def delete_backups(
-    runner: JobRunner, ref: BackupRef, now: str, expired: t.Sequence[Manifest]
-) -> t.Iterator[Manifest]:
+    runner: JobRunner, ref: BackupRef, now: str, expired: Sequence[Manifest]
+) -> Iterator[Manifest]:
     """Remove the restic snapshots of expired backups, and yield each backup of which no snapshot is left.
 
     This also removes data that interrupted backup runs left behind.
@@ -100,7 +100,7 @@ def read_listing(job_name: str, log: str) -> list[Object]:
 
 
 def _forget_snapshots(
-    runner: JobRunner, ref: BackupRef, snapshots: list[Object], unwanted_ids: t.Container[str]
+    runner: JobRunner, ref: BackupRef, snapshots: list[Object], unwanted_ids: Container[str]
 ) -> tuple[list[Object], str]:
     """Forget the unwanted snapshots. Return the snapshots that exist afterwards, and restic's first error.
 
@@ -129,7 +129,7 @@ def _forget_snapshots(
     return snapshots, first_error
 
 
-def _select_data_without_manifest(snapshots: t.Sequence[Snapshot]) -> list[Snapshot]:
+def _select_data_without_manifest(snapshots: Sequence[Snapshot]) -> list[Snapshot]:
     ids_with_manifest = set(map(find_backup_id, select_manifests(snapshots)))
     return [snapshot for snapshot in snapshots if find_backup_id(snapshot) not in ids_with_manifest]
 
@@ -164,13 +164,13 @@ def _run_deleting_steps(
     return mover_output.MoverFailure("retention_failed" if deletion_error else "", deletion_error), logs
 
 
-def _describe_backups_left(backup_ids: t.Sequence[str], cause: str) -> str:
+def _describe_backups_left(backup_ids: Sequence[str], cause: str) -> str:
     named = format_backup_ids(backup_ids)
     return f"The repository still has the restic snapshots of {named}: {cause or 'restic reported no error'}"
 
 
 def select_snapshots_to_forget(
-    snapshots: t.Sequence[Snapshot], expired_ids: t.Collection[str], now: str
+    snapshots: Sequence[Snapshot], expired_ids: Collection[str], now: str
 ) -> list[str]:
     """Return the IDs of the restic snapshots to remove with ``restic forget``.
 

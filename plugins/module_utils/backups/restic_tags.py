@@ -8,6 +8,7 @@ import hashlib
 import json
 import re
 import typing as t
+from collections.abc import Iterable, Mapping
 
 from ..base.aliases import Object
 from ..records.manifest import Manifest
@@ -21,7 +22,7 @@ _CLUSTER_TAG_PATTERN = re.compile(CLUSTER_TAG_PREFIX + r"([a-z0-9-]{1,63}/[a-z0-
 _SERIES_TAG_PATTERN = re.compile(r"pc-series=([0-9a-f]+)-([0-9]{1,18})")
 
 
-def find_backup_id(snapshot: t.Mapping[str, t.Any]) -> str:
+def find_backup_id(snapshot: Mapping[str, t.Any]) -> str:
     """Return the ID of the backup that a restic snapshot belongs to; empty if it has no such tag."""
     for tag in sorted(snapshot.get("tags") or ()):
         if tag.startswith(ID_TAG_PREFIX):
@@ -29,7 +30,7 @@ def find_backup_id(snapshot: t.Mapping[str, t.Any]) -> str:
     return ""
 
 
-def has_tag(snapshot: t.Mapping[str, t.Any], tag: str) -> bool:
+def has_tag(snapshot: Mapping[str, t.Any], tag: str) -> bool:
     """Return whether a restic snapshot has the tag."""
     return tag in (snapshot.get("tags") or ())
 
@@ -44,13 +45,13 @@ def build_cluster_tag(ref: BackupRef) -> str:
     return f"{CLUSTER_TAG_PREFIX}{ref.namespace}/{ref.name}"
 
 
-def list_other_clusters(snapshots: t.Iterable[Object], ref: BackupRef) -> list[str]:
+def list_other_clusters(snapshots: Iterable[Object], ref: BackupRef) -> list[str]:
     """Return ``NAMESPACE/NAME`` for each other cluster that has one of these restic snapshots."""
     tags = {tag for snapshot in snapshots for tag in snapshot["tags"]} - {build_cluster_tag(ref)}
     return sorted(match[1] for match in map(_CLUSTER_TAG_PATTERN.fullmatch, tags) if match)
 
 
-def select_manifests(snapshots: t.Iterable[Object]) -> list[Object]:
+def select_manifests(snapshots: Iterable[Object]) -> list[Object]:
     """Return the restic snapshots that contain a backup manifest."""
     return [snapshot for snapshot in snapshots if has_tag(snapshot, MANIFEST_TAG)]
 
@@ -73,7 +74,7 @@ def build_series_tag(manifest: Manifest, signature: Signature) -> str:
     return f"pc-series={series}-{manifest.sequence}"
 
 
-def select_first_and_last_of_each_series(snapshots: t.Iterable[Object]) -> list[Object]:
+def select_first_and_last_of_each_series(snapshots: Iterable[Object]) -> list[Object]:
     """Return the manifests that ``latest`` needs. These include all that release 0.5.0 or earlier stored."""
     positions: dict[str, list[tuple[int, Object]]] = {}
     for snapshot in snapshots:

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable, Sequence
 
 from ..cluster.model import Reason
 from ..records.manifest import Manifest
@@ -14,7 +14,7 @@ from .manifests import StoredBackup
 
 
 def select_expired_backups(
-    signed: t.Sequence[StoredBackup], latest: Manifest, policy: RetentionPolicy
+    signed: Sequence[StoredBackup], latest: Manifest, policy: RetentionPolicy
 ) -> tuple[list[Manifest], list[Reason]]:
     """Return the manifests of the expired backups, and any warning about backups of other lineages.
 
@@ -44,7 +44,7 @@ def select_expired_backups(
 
 
 def _apply_policy(
-    signed: t.Sequence[StoredBackup], latest: Manifest, policy: RetentionPolicy
+    signed: Sequence[StoredBackup], latest: Manifest, policy: RetentionPolicy
 ) -> tuple[list[Manifest], list[Reason]]:
     if not policy.is_enabled:
         return [], []
@@ -81,7 +81,7 @@ def _apply_policy(
     return expired, [Reason("earlier_backups_kept", text)] if other_lineage_ids else []
 
 
-def warn_about_vanished_backups(backups: t.Iterable[StoredBackup]) -> list[Reason]:
+def warn_about_vanished_backups(backups: Iterable[StoredBackup]) -> list[Reason]:
     """Return a warning that names the backups whose data is gone; an empty list if there are none."""
     lost_ids = [backup.id for backup in backups if backup.is_data_lost]
     text = (

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from ..base.aliases import Object, Options
 from ..base.errors import Refused
@@ -134,7 +135,7 @@ def is_part_of_copy(location: Location, obj: Object) -> bool:
 def find_copies(
     kube: Kube,
     ref: BackupRef,
-    locations: t.Mapping[str, Location],
+    locations: Mapping[str, Location],
     runner: JobRunner | None,
     listed_ids: set[str] | None = None,
 ) -> dict[str, bool]:
@@ -145,7 +146,7 @@ def find_copies(
 
 
 def explain_unreadable_copies(
-    runner: JobRunner, ref: BackupRef, locations: t.Sequence[Location], is_clone: bool
+    runner: JobRunner, ref: BackupRef, locations: Sequence[Location], is_clone: bool
 ) -> list[str]:
     """Return for each snapshot why no volume can be created from it now, or an empty string if one can."""
     return [_explain_unreadable_copy(runner, ref, location, is_clone) for location in locations]
@@ -179,7 +180,7 @@ def _find_owner_namespaces(kube: Kube, handle: str) -> set[str]:
     }
 
 
-def _format_wrong_namespace_error(handle: str, owners: t.Iterable[str]) -> str:
+def _format_wrong_namespace_error(handle: str, owners: Iterable[str]) -> str:
     return f"Storage snapshot {handle} belongs to another namespace ({', '.join(sorted(owners))})."
 
 
@@ -215,8 +216,8 @@ def restore_into_pvc(
 
 
 def delete_backups(
-    runner: JobRunner, ref: BackupRef, now: str, expired: t.Sequence[Manifest]
-) -> t.Iterator[Manifest]:
+    runner: JobRunner, ref: BackupRef, now: str, expired: Sequence[Manifest]
+) -> Iterator[Manifest]:
     """Delete each expired backup's VolumeSnapshots, including the snapshots in the storage backend."""
     snapshots = _build_snapshot_client(runner)
     for manifest in expired:

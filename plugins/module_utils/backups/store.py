@@ -8,7 +8,7 @@ import base64
 import contextlib
 import os
 import secrets
-import typing as t
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
 
 from ..base.aliases import Object
@@ -88,7 +88,7 @@ class BackupStore:
         return keys
 
     def reject_unusable_keys(
-        self, path: str | None, keys: SigningKeys | None, backups: t.Iterable[StoredBackup]
+        self, path: str | None, keys: SigningKeys | None, backups: Iterable[StoredBackup]
     ) -> None:
         """Raise the error of ``read_signing_keys`` if the keys can neither sign nor verify any backup.
 

@@ -14,7 +14,7 @@ from __future__ import annotations
 import base64
 import hashlib
 import secrets
-import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
 from ..base.aliases import Object
@@ -60,7 +60,7 @@ class SecretsUnavailable(Exception):
 class SecretsToStore:
     """The Secrets that the members and the broker use. A missing Secret does not block the backup."""
 
-    names: t.Mapping[str, str]  # of those that exist, by kind
+    names: Mapping[str, str]  # of those that exist, by kind
     problems: tuple[str, ...]  # why the others are left out
 
     def build_steps(self, ref: BackupRef) -> tuple[jobs.DataMoverTask, ...]:
@@ -72,7 +72,7 @@ class SecretsToStore:
         return tuple(step._replace(is_optional=True) for step in steps)
 
     def store(
-        self, runner: JobRunner, ref: BackupRef, step_logs: t.Sequence[str] = ()
+        self, runner: JobRunner, ref: BackupRef, step_logs: Sequence[str] = ()
     ) -> tuple[StoredSecrets | None, list[Reason]]:
         """Store the Secrets and read them back. Return the manifest's entry, if any, and the warnings.
 
@@ -92,7 +92,7 @@ class SecretsToStore:
             Reason("secrets_omitted", f"The backup lacks a Secret: {problem}") for problem in problems
         ]
 
-    def _store(self, runner: JobRunner, ref: BackupRef, step_logs: t.Sequence[str]) -> str:
+    def _store(self, runner: JobRunner, ref: BackupRef, step_logs: Sequence[str]) -> str:
         """Return the ID of the restic snapshot."""
         task = self._build_storing_task(ref)
         log = step_logs[0] if step_logs else runner.run_or_raise(task).log
@@ -150,7 +150,7 @@ def list_stored_kinds(manifest: Manifest) -> list[str]:
 
 
 def read_secrets(
-    runner: JobRunner, ref: BackupRef, manifest: Manifest, kinds: t.Iterable[str]
+    runner: JobRunner, ref: BackupRef, manifest: Manifest, kinds: Iterable[str]
 ) -> dict[str, SecretData]:
     """Return the data of the backup's Secrets, by kind. A value that is missing or too large is left out.
 

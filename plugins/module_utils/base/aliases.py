@@ -5,11 +5,12 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable, Mapping
 
 Object = dict[str, t.Any]  # a Kubernetes API object, or a part of one
-ReadOnlyDict = t.Mapping[str, t.Any]  # an Object that the function does not modify
-Options = t.Mapping[str, t.Any]  # a module's parameters
-Log = t.Callable[[str], None]  # writes one progress line
+ReadOnlyDict = Mapping[str, t.Any]  # an Object that the function does not modify
+Options = Mapping[str, t.Any]  # a module's parameters
+Log = Callable[[str], None]  # writes one progress line
 
 # The progress file's path plus this suffix is a lock file. The reader locks it while ansible-playbook runs.
 PROGRESS_LOCK_SUFFIX = ".lock"

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
+from collections.abc import Callable, Iterator, Sequence
 
 from .reasons import get_hint
 from .redact import Redactor
@@ -77,7 +78,7 @@ class Refused(PcError):
         self.reason = reason
 
 
-def raise_first(refusals: t.Sequence[Refused]) -> None:
+def raise_first(refusals: Sequence[Refused]) -> None:
     """Raise the first of the failed preconditions. Do nothing if there are none.
 
     The error lists all failed preconditions under the result key ``refusals``.
@@ -177,7 +178,7 @@ FailureT = t.TypeVar("FailureT")
 
 
 def call_or_return_failure(
-    build_failure: t.Callable[[str, str], FailureT], function: t.Callable[..., T], *args: t.Any
+    build_failure: Callable[[str, str], FailureT], function: Callable[..., T], *args: t.Any
 ) -> T | FailureT:
     """Return ``function(*args)``, or ``build_failure(reason code, message)`` if it raises a PcError."""
     try:
@@ -186,7 +187,7 @@ def call_or_return_failure(
         return build_failure(exc.reason, exc.full_message)
 
 
-def retry_on_conflict(write: t.Callable[[], T], attempts: int = 5) -> T:
+def retry_on_conflict(write: Callable[[], T], attempts: int = 5) -> T:
     """Call ``write`` and return its result. Retry if another client changed the object first.
 
     :param write: must read its object again on every call.
@@ -201,7 +202,7 @@ def retry_on_conflict(write: t.Callable[[], T], attempts: int = 5) -> T:
 
 
 @contextlib.contextmanager
-def report_changed_on_error(changed: bool) -> t.Iterator[None]:
+def report_changed_on_error(changed: bool) -> Iterator[None]:
     """Add ``changed`` to the result of any PcError from the block, so that earlier changes are reported."""
     try:
         yield

@@ -9,6 +9,7 @@ import hashlib
 import os
 import tempfile
 import typing as t
+from collections.abc import Iterator
 
 from .errors import BadInput
 
@@ -72,7 +73,7 @@ def write_atomically(path: str, text: str, mode: int = 0o600) -> None:
 
 
 @contextlib.contextmanager
-def open_atomically(path: str) -> t.Iterator[t.BinaryIO]:
+def open_atomically(path: str) -> Iterator[t.BinaryIO]:
     """Yield a new file with mode 0600, which replaces ``path`` if the block ends without an error.
 
     :raises OSError: the file cannot be written.

@@ -9,7 +9,7 @@ import contextvars
 import fcntl
 import os
 import time
-import typing as t
+from collections.abc import Iterator, Sequence
 
 from .aliases import PROGRESS_LOCK_SUFFIX
 from .redact import sanitize_line
@@ -19,7 +19,7 @@ _PREFIX = contextvars.ContextVar("prefix", default="")
 
 
 @contextlib.contextmanager
-def prefix_lines(subject: str) -> t.Iterator[None]:
+def prefix_lines(subject: str) -> Iterator[None]:
     """Start each line that this thread logs during the block with the subject."""
     token = _PREFIX.set(f"{subject}: ")
     try:
@@ -39,7 +39,7 @@ class Progress:
         self.last_line = ""
         self.last_line_at = time.monotonic()
 
-    def log_changes(self, lines: t.Sequence[str]) -> None:
+    def log_changes(self, lines: Sequence[str]) -> None:
         """Write only the new lines to the progress file. Skip lines that the previous call also had."""
         previous = self._previous_lines
         self._previous_lines = list(lines)

@@ -17,6 +17,7 @@ from __future__ import annotations
 import re
 import shlex
 import typing as t
+from collections.abc import Mapping
 
 from .reason_hints import HINT_BY_CODE
 
@@ -138,7 +139,7 @@ _SPECIAL_RULES = {
     "lease_lost": Rule(control_lost=True),
     "abandoned": Rule(control_lost=True),
 }
-RULES: t.Mapping[str, Rule] = {
+RULES: Mapping[str, Rule] = {
     code: _SPECIAL_RULES.get(code, DEFAULT_RULE)._replace(hint=hint) for code, hint in HINT_BY_CODE.items()
 }
 

@@ -15,6 +15,7 @@ from __future__ import annotations
 import json
 import re
 import typing as t
+from collections.abc import Iterable, Iterator, Sequence
 
 from .untrusted import parse_json
 
@@ -114,7 +115,7 @@ def redact_url(url: str) -> str:
 class Redactor:
     """Replaces secrets with a placeholder, and remembers their values to hide them elsewhere too."""
 
-    def __init__(self, known_secrets: t.Iterable[str] = (), public_values: t.Iterable[str] = ()) -> None:
+    def __init__(self, known_secrets: Iterable[str] = (), public_values: Iterable[str] = ()) -> None:
         """Create a redactor.
 
         :param known_secrets: values that are already known to be secret, such as the connection's token.
@@ -196,7 +197,7 @@ class Redactor:
             for key, inner in value.items()
         }
 
-    def _redact_list(self, values: t.Sequence[t.Any], has_user_keys: bool) -> list[t.Any]:
+    def _redact_list(self, values: Sequence[t.Any], has_user_keys: bool) -> list[t.Any]:
         """Redact each item. In a list of command arguments, also hide the item after a secret flag."""
         redacted = []
         previous: t.Any = None
@@ -252,7 +253,7 @@ class Redactor:
         start, end = match.span("value")
         return f"{matched[: start - offset]}{REDACTED}{matched[end - offset :]}"
 
-    def _redact_config_lines(self, text: str) -> t.Iterator[str]:
+    def _redact_config_lines(self, text: str) -> Iterator[str]:
         """Yield the lines of a configuration file with their secrets hidden.
 
         A secret can span several lines: lines that are indented further, lines up to its closing quotes or
@@ -297,7 +298,7 @@ class Redactor:
             yield f"{match['start']} {REDACTED}"
 
 
-def _redact_assignments(text: str) -> t.Iterator[str]:
+def _redact_assignments(text: str) -> Iterator[str]:
     """Yield the text in pieces, with the secret values of ``name = value`` and ``--name value`` hidden.
 
     The bare name ``key`` does not count as a secret, because logs use it for data keys.

@@ -14,6 +14,7 @@ import contextlib
 import contextvars
 import time
 import typing as t
+from collections.abc import Iterator
 
 from .errors import Unreachable
 
@@ -38,7 +39,7 @@ _IS_CLEANING_UP = contextvars.ContextVar("is_cleaning_up", default=False)
 
 
 @contextlib.contextmanager
-def guard_run(run: Run) -> t.Iterator[None]:
+def guard_run(run: Run) -> Iterator[None]:
     """Make the writes and waits of all threads depend on this run during the block."""
     _runs.append(run)
     try:
@@ -48,7 +49,7 @@ def guard_run(run: Run) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def cleaning_up() -> t.Iterator[None]:
+def cleaning_up() -> Iterator[None]:
     """Let this thread write and wait during a block or function, even if the run must stop.
 
     Use this only to undo or to record what the run has already done.

@@ -16,6 +16,7 @@ import re
 import types
 import typing as t
 from collections import abc
+from collections.abc import Callable, Iterable, Iterator
 
 from .aliases import Object
 
@@ -135,7 +136,7 @@ class DamagedRecord(ValueError):
         self.problem, self.path = problem, path
 
 
-def between(lowest: float, highest: float) -> t.Callable[[float], float]:
+def between(lowest: float, highest: float) -> Callable[[float], float]:
     """Return a check for ``Annotated`` that limits a number. Both limits are allowed."""
 
     def check(number: float) -> float:
@@ -146,7 +147,7 @@ def between(lowest: float, highest: float) -> t.Callable[[float], float]:
     return check
 
 
-def matching(pattern: str) -> t.Callable[[str], str]:
+def matching(pattern: str) -> Callable[[str], str]:
     """Return a check for ``Annotated`` that requires the entire text to match a regular expression."""
 
     def check(text: str) -> str:
@@ -251,9 +252,7 @@ def _parse_key(kind: t.Any, key: object) -> object:
     return parse_non_negative_int(key) if kind is int else key
 
 
-def _read_items(
-    kind: t.Any, items: t.Iterable[tuple[object, t.Any]], skips_damage: bool
-) -> t.Iterator[t.Any]:
+def _read_items(kind: t.Any, items: Iterable[tuple[object, t.Any]], skips_damage: bool) -> Iterator[t.Any]:
     for place, item in items:
         try:
             yield _read(kind, item, skips_damage)

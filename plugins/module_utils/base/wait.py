@@ -11,6 +11,7 @@ import contextlib
 import threading
 import time
 import typing as t
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
 from .errors import ApiServerFailing, Unreachable
@@ -26,8 +27,8 @@ class Clock:
     ``pause`` is allowed to return early, for example when a watched object changes.
     """
 
-    now: t.Callable[[], float] = time.monotonic
-    pause: t.Callable[[float], None] = sleep
+    now: Callable[[], float] = time.monotonic
+    pause: Callable[[float], None] = sleep
 
 
 class WaitDescription(t.NamedTuple):
@@ -41,7 +42,7 @@ _waits_by_thread: dict[int, WaitDescription | None] = {}
 
 
 @contextlib.contextmanager
-def wait_scope() -> t.Iterator[None]:
+def wait_scope() -> Iterator[None]:
     """Mark a block or function as one wait. At its end, the enclosing wait's description applies again.
 
     The loops in this file already do this.
@@ -67,7 +68,7 @@ class _Reason(t.Protocol):
     def message(self) -> str: ...
 
 
-def describe_wait_by_reasons(reasons: t.Sequence[_Reason], namespace: str = "") -> None:
+def describe_wait_by_reasons(reasons: Sequence[_Reason], namespace: str = "") -> None:
     """Record the first reason as the cause of the current wait. No reason means a wait for stability."""
     stable = "not_stable: The members are healthy, and must stay healthy for pc_stable_seconds."
     describe_wait(f"{reasons[0].code}: {reasons[0].message}" if reasons else stable, namespace)
@@ -82,9 +83,9 @@ def list_current_waits() -> list[WaitDescription]:
 def poll_until_timeout(
     timeout_seconds: float,
     pause_seconds: float,
-    check: t.Callable[[], None] = lambda: None,
+    check: Callable[[], None] = lambda: None,
     clock: Clock = Clock(),
-) -> t.Iterator[None]:
+) -> Iterator[None]:
     """Yield once per attempt until the timeout expires, and at least once.
 
     The caller leaves the loop when its condition is met. Code after the loop handles the timeout.
@@ -106,10 +107,10 @@ class Waiter:
     """Polls, retries and sleeps with a timeout, and aborts the wait if the operation must stop."""
 
     timeout_seconds: float
-    check: t.Callable[[], None] = lambda: None  # raises to abort the wait for a cause of the caller's own
+    check: Callable[[], None] = lambda: None  # raises to abort the wait for a cause of the caller's own
     clock: Clock = field(default_factory=Clock)
 
-    def poll(self, pause_seconds: float, limit_seconds: float | None = None) -> t.Iterator[None]:
+    def poll(self, pause_seconds: float, limit_seconds: float | None = None) -> Iterator[None]:
         """Yield once per attempt. If the loop runs to its end, the wait has timed out.
 
         :param limit_seconds: used instead of ``timeout_seconds``.
@@ -118,7 +119,7 @@ class Waiter:
         return poll_until_timeout(seconds, pause_seconds, self.check, self.clock)
 
     @wait_scope()
-    def retry(self, request: t.Callable[[], T]) -> T:
+    def retry(self, request: Callable[[], T]) -> T:
         """Return the result of a request that is safe to repeat. Repeat it while the API server is down.
 
         :raises Unreachable: the API server stayed down for longer than the timeout.
@@ -147,7 +148,7 @@ class Waiter:
             self.check()
             self.clock.pause(min(remaining, 1.0))
 
-    def with_abort_check(self, extra_check: t.Callable[[], object]) -> Waiter:
+    def with_abort_check(self, extra_check: Callable[[], object]) -> Waiter:
         """Return a waiter that also stops when ``extra_check`` raises."""
 
         def run_both_checks() -> None:
@@ -170,10 +171,10 @@ def format_api_outage(error: Unreachable) -> str:
 
 
 def observe_or_sleep_on_outage(
-    observe: t.Callable[[], T],
+    observe: Callable[[], T],
     last_success: float | None,
     timeout_seconds: float,
-    log: t.Callable[[str], None],
+    log: Callable[[str], None],
     pause_seconds: float,
 ) -> T | None:
     """Call ``observe`` and return its result. If the API server is down, log that, sleep and return None.
@@ -212,7 +213,7 @@ class StuckDetector(t.Generic[T]):
     timer.
     """
 
-    def __init__(self, timeout_seconds: float, get_error_state: t.Callable[[T], str]) -> None:
+    def __init__(self, timeout_seconds: float, get_error_state: Callable[[T], str]) -> None:
         self._timeout_seconds = timeout_seconds
         self._get_error_state = get_error_state
         self._last_error_state = ""
@@ -227,13 +228,13 @@ class StuckDetector(t.Generic[T]):
 
 @wait_scope()
 def wait_until_stable(
-    observe: t.Callable[[], T],
-    is_good: t.Callable[[T], bool],
+    observe: Callable[[], T],
+    is_good: Callable[[T], bool],
     stable_seconds: float,
     timeout_seconds: float,
     clock: Clock,
-    should_give_up: t.Callable[[T, float], bool] = lambda last, elapsed: False,
-    was_stable: t.Callable[[T], bool] = lambda last: False,
+    should_give_up: Callable[[T, float], bool] = lambda last, elapsed: False,
+    was_stable: Callable[[T], bool] = lambda last: False,
 ) -> WaitResult[T]:
     """Observe repeatedly until ``is_good`` has been true for ``stable_seconds`` without interruption.
 

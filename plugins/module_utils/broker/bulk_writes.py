@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
+from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
 from ..base.errors import Refused
@@ -25,8 +26,8 @@ def write_all(
     members: Members,
     waiter: Waiter,
     raft_group: str,
-    write: t.Callable[[MqttClient, T], None],
-    items: t.Sequence[T],
+    write: Callable[[MqttClient, T], None],
+    items: Sequence[T],
 ) -> None:
     """Call ``write`` for each item, in any order. Afterwards, every member has applied the writes.
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Sequence
 
 from ..base.aliases import Object
 from ..base.errors import PcError, Refused
@@ -99,7 +99,7 @@ def check_managed_broker(broker: Broker, members: Object, profile: Profile) -> l
     return [Reason("broker_outdated", text)] if problem and replicas else []
 
 
-def check_offsets(members: Members, broker: Broker, shards: t.Sequence[Shard] | None = None) -> Reason | None:
+def check_offsets(members: Members, broker: Broker, shards: Sequence[Shard] | None = None) -> Reason | None:
     """Return a problem if a sampled subscriber skips new messages, or ``unknown_fact`` if a read fails.
 
     :param shards: None if they have not been read yet.
@@ -131,7 +131,7 @@ def check_power_loss_protection(members: Members, broker: Broker) -> list[Reason
 
 
 def check_topics_have_shards(
-    members: Members, broker: Broker | None, shards: t.Sequence[Shard]
+    members: Members, broker: Broker | None, shards: Sequence[Shard]
 ) -> list[Reason]:
     """Return a warning that names the topics without a shard. ``broker`` is None for a user's own broker."""
     is_repaired = broker is not None and TOPIC_REPAIR in list_duties(broker.container)
@@ -159,7 +159,7 @@ def check_new_defaults(member_container: Object, broker: Broker, config: str) ->
     return [Reason("restarts_unprotected", text, hint=hint)]
 
 
-def check_placement(members: Members, config: str, shards: t.Sequence[Shard]) -> list[Reason]:
+def check_placement(members: Members, config: str, shards: Sequence[Shard]) -> list[Reason]:
     """Return the warnings about topics that members store or can get. ``config`` is the broker's file."""
     profile, pods = members.spec.profile, members.pod_by_id
     if not message_placement.has_duty(profile, members.statefulset):

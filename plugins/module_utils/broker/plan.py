@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import secrets
-import typing as t
+from collections.abc import Mapping
 from dataclasses import replace
 
 from ..base.aliases import Object, Options
@@ -110,7 +110,7 @@ def plan_objects(
     return [dry_run_object(kube, obj, cluster.name, adopt) for obj in objects]
 
 
-def _check_members_admit_broker(statefulset: Object, client_labels: t.Mapping[str, str] | None) -> None:
+def _check_members_admit_broker(statefulset: Object, client_labels: Mapping[str, str] | None) -> None:
     labels = statefulset["spec"]["template"]["metadata"]["labels"]
     if client_labels is None or not matches_selector({"matchLabels": client_labels}, labels):
         hint = (

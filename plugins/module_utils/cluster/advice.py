@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-import typing as t
+from collections.abc import Iterable
 from dataclasses import replace
 
 from ..base.reasons import get_hint
@@ -54,7 +54,7 @@ def put_unfinished_operation_first(health: Health) -> Health:
     )
 
 
-def postpone_playbook_hints(findings: t.Iterable[Reason]) -> tuple[Reason, ...]:
+def postpone_playbook_hints(findings: Iterable[Reason]) -> tuple[Reason, ...]:
     """Return the findings, with each hint that needs a playbook replaced by ``POSTPONED_HINT``."""
     return tuple(
         replace(each, hint=POSTPONED_HINT) if _PLAYBOOK_ADVICE_PATTERN.search(each.format_hint()) else each

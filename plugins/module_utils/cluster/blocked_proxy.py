@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Container, Mapping, Sequence
 
 from ..base.aliases import Object
 from ..k8s.api_server_peers import list_unadmitted_cidrs, read_recorded_cidrs
@@ -28,12 +29,12 @@ class PolicyFacts(t.NamedTuple):
     has_cilium: bool = False
 
 
-def find_blocked_proxy_code(reasons: t.Sequence[Reason]) -> str:
+def find_blocked_proxy_code(reasons: Sequence[Reason]) -> str:
     """Return the code of the first reason if that is a blocked pod proxy; otherwise an empty string."""
     return reasons[0].code if reasons and reasons[0].code in BLOCKED_PROXY_CODES else ""
 
 
-def restricts_ingress(policy: Object, pod_labels: t.Mapping[str, str]) -> bool:
+def restricts_ingress(policy: Object, pod_labels: Mapping[str, str]) -> bool:
     """Return whether a NetworkPolicy limits the connections to pods with these labels."""
     spec = policy["spec"]
     return "Ingress" in (spec.get("policyTypes") or ["Ingress"]) and matches_selector(
@@ -42,7 +43,7 @@ def restricts_ingress(policy: Object, pod_labels: t.Mapping[str, str]) -> bool:
 
 
 def find_possibly_blocked_pods(
-    members: t.Sequence[Member], nodes: t.Mapping[str, Node], unverified_pods: t.Container[str]
+    members: Sequence[Member], nodes: Mapping[str, Node], unverified_pods: Container[str]
 ) -> list[str]:
     """Return the Ready pods whose silence points to a NetworkPolicy; empty if it points elsewhere.
 
@@ -72,9 +73,7 @@ def find_possibly_blocked_pods(
     return [pod.name for pod in silent]
 
 
-def find_rejecting_pods(
-    members: t.Sequence[Member], unreachable_pods: t.Container[str], now: float
-) -> list[str]:
+def find_rejecting_pods(members: Sequence[Member], unreachable_pods: Container[str], now: float) -> list[str]:
     """Return the pods that stay Ready although they keep rejecting the pod proxy's connections.
 
     This points to a policy even if other members answer. A policy is enforced a moment after a pod starts,
@@ -105,9 +104,7 @@ def _has_answered(member: Member) -> bool:
     )
 
 
-def explain_silent_pods(
-    pods: t.Sequence[str], port_forward_problem: str, facts: PolicyFacts
-) -> Reason | None:
+def explain_silent_pods(pods: Sequence[str], port_forward_problem: str, facts: PolicyFacts) -> Reason | None:
     """Return the problem to report for Ready pods that do not answer; None if no policy applies to them."""
     if facts.policies == ():
         return None
@@ -119,7 +116,7 @@ def explain_silent_pods(
     return Reason("policy_stale" if _list_new_addresses(facts) else "proxy_blocked", text)
 
 
-def warn_about_policy(forwarded_pods: t.Sequence[str], facts: PolicyFacts) -> Reason | None:
+def warn_about_policy(forwarded_pods: Sequence[str], facts: PolicyFacts) -> Reason | None:
     """Return a warning if members answer only through a port-forward, or the policy's addresses are stale."""
     new_addresses = _list_new_addresses(facts)
     if forwarded_pods:
@@ -138,7 +135,7 @@ def warn_about_policy(forwarded_pods: t.Sequence[str], facts: PolicyFacts) -> Re
     return None
 
 
-def _format_pods(pods: t.Sequence[str]) -> str:
+def _format_pods(pods: Sequence[str]) -> str:
     return f"{'pod' if len(pods) == 1 else 'pods'} {', '.join(pods)}"
 
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping
 
 from ..base.aliases import Object
 from ..records.names import BROKER_ID, DEFAULT_BROKER_NAME, format_pvc_name
@@ -40,10 +41,10 @@ class BrokerSettings(t.NamedTuple):
 
     name: str
     config: str = ""  # TOML
-    resources: t.Mapping[str, Object] = {}
+    resources: Mapping[str, Object] = {}
     tls_secret: str = ""
     service_type: str = "ClusterIP"
-    policy: t.Mapping[str, list[Object]] = {}  # the NetworkPolicy's ``ingress``, which users may edit
+    policy: Mapping[str, list[Object]] = {}  # the NetworkPolicy's ``ingress``, which users may edit
     service: Object = {}  # see ``broker_service``; empty if unknown. A manifest stores this field separately.
 
 

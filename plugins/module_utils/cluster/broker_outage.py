@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import contextlib
-import typing as t
+from collections.abc import Sequence
 
 from ..base.aliases import Object
 from ..base.errors import Forbidden, end_sentence
@@ -53,7 +53,7 @@ def find_outage(kube: Kube, broker: Broker) -> Reason | None:
     return Reason("clients_stalled", text.strip(), hint=hint)
 
 
-def build_view(broker: Broker, is_serving: bool, lines: t.Sequence[str] = ()) -> BrokerView:
+def build_view(broker: Broker, is_serving: bool, lines: Sequence[str] = ()) -> BrokerView:
     """Return the broker's part of the status screen."""
     pod = views.parse_pod(broker.pod, CONTAINER) if broker.pod else None
     return BrokerView(get_pod_name(broker.name), pod, is_serving, lines)

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import base64
 import datetime
-import typing as t
+from collections.abc import Mapping, Sequence
 
 from ..base.aliases import Object
 from ..base.errors import Refused
@@ -42,7 +42,7 @@ def parse_facts(pem: bytes) -> CertificateFacts | None:
     )
 
 
-def create_self_signed(hosts: t.Sequence[str], now: float) -> dict[str, str]:
+def create_self_signed(hosts: Sequence[str], now: float) -> dict[str, str]:
     """Return the data of a TLS Secret with a new certificate for these host names."""
     _require_library()
     key = ec.generate_private_key(ec.SECP256R1())
@@ -92,7 +92,7 @@ def extract_key_pair(data: object) -> dict[str, str]:
     return {key: data[key] for key in ("tls.crt", "tls.key")}
 
 
-def compute_fingerprint(data: t.Mapping[str, str]) -> str:
+def compute_fingerprint(data: Mapping[str, str]) -> str:
     """Return the SHA-256 fingerprint of the certificate in a Secret's data; empty if there is none."""
     facts = parse_facts(base64.b64decode(data["tls.crt"])) if data.get("tls.crt") else None
     return facts.fingerprint.hex() if facts else ""

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import itertools
 import typing as t
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from ..base.errors import end_sentence
 from ..base.reasons import get_hint
@@ -55,7 +56,7 @@ class ComparableMembers(t.NamedTuple):
 
 
 def find_comparable_members(
-    members: t.Sequence[Member], group: str, snapshots: RaftSnapshotBehavior, force: bool = False
+    members: Sequence[Member], group: str, snapshots: RaftSnapshotBehavior, force: bool = False
 ) -> ComparableMembers | None:
     """Return the members whose records can be compared with the leader's.
 
@@ -89,7 +90,7 @@ def find_comparable_members(
     return ComparableMembers(leader_id, tuple(comparable), leader_view.term == 1)
 
 
-def is_each_member_its_own_cluster(members: t.Sequence[Member], group: str) -> bool:
+def is_each_member_its_own_cluster(members: Sequence[Member], group: str) -> bool:
     """Return whether each member has bootstrapped its own single-member cluster.
 
     Return False if a member does not respond, because it may belong to another member's cluster.
@@ -114,7 +115,7 @@ def is_each_member_its_own_empty_cluster(observation: Observation) -> bool:
     return all(comparisons.get(member.ordinal) == RecordComparison() for member in existing)
 
 
-def find_record_differences(observation: Observation) -> t.Iterator[Reason]:
+def find_record_differences(observation: Observation) -> Iterator[Reason]:
     """Yield a finding for each member with missing, extra or stale records. Raft lag does not show these."""
     for member in observation.members:
         comparison = (observation.content_comparisons or {}).get(member.ordinal)
@@ -195,7 +196,7 @@ def _is_kv_group_leader(member: Member, observation: Observation) -> bool:
     return view is not None and view.state == "Leader"
 
 
-def find_members_with_unverified_records(observation: Observation) -> t.Iterator[Reason]:
+def find_members_with_unverified_records(observation: Observation) -> Iterator[Reason]:
     """Yield a finding for each member whose records cannot be verified.
 
     Either the comparison with the other members failed, or the member installed an empty raft snapshot.
@@ -212,7 +213,7 @@ def find_members_with_unverified_records(observation: Observation) -> t.Iterator
             yield explain_damaged_groups(member.ordinal, groups, member.is_kept_stopped)
 
 
-def explain_damaged_groups(ordinal: int, groups: t.Iterable[str], is_kept_stopped: bool = False) -> Reason:
+def explain_damaged_groups(ordinal: int, groups: Iterable[str], is_kept_stopped: bool = False) -> Reason:
     """Return the finding for a member that has needed an empty raft snapshot in these groups."""
     defect, effect = SNAPSHOT_DEFECT_DESCRIPTIONS[SNAPSHOT_EMPTY]
     consequence = (
@@ -288,7 +289,7 @@ def check_members_have_same_records(observation: Observation) -> tuple[Reason, .
     )
 
 
-def warn_if_records_not_compared(observation: Observation) -> t.Iterator[Reason]:
+def warn_if_records_not_compared(observation: Observation) -> Iterator[Reason]:
     """Yield a warning if the members' records were not compared although they may differ.
 
     Records may differ if the server version sends incomplete raft snapshots and a raft log has been purged.
@@ -352,7 +353,7 @@ def _list_groups_with_installed_snapshot(member: Member, snapshots: RaftSnapshot
     )
 
 
-def warn_about_differing_offsets(observation: Observation) -> t.Iterator[Reason]:
+def warn_about_differing_offsets(observation: Observation) -> Iterator[Reason]:
     """Yield a warning for each member whose only damage is in the consumer offsets.
 
     A broker that reads an old or missing offset delivers MQTT messages again, and loses none.
@@ -442,7 +443,7 @@ def build_snapshot_installs_annotation(observation: Observation) -> str | None:
     return serialize_record(current) if is_new else None
 
 
-def has_purged_log(members: t.Iterable[Member]) -> bool:
+def has_purged_log(members: Iterable[Member]) -> bool:
     """Return whether any member has purged old raft log entries, so that a snapshot may have been sent."""
     return any(view.purged is not None for member in members for view in (member.raft or {}).values())
 
@@ -482,9 +483,9 @@ class WriteRate(t.NamedTuple):
     """Recent samples of the write rate. Each sample is the growth of the fastest-growing raft log."""
 
     measured_at: float = 0.0  # Unix seconds
-    last_log_indexes: t.Mapping[str, int] = {}  # raft group -> its last log index at that time
+    last_log_indexes: Mapping[str, int] = {}  # raft group -> its last log index at that time
     entries_per_second: tuple[float, ...] = ()  # oldest sample first
-    group_rates: tuple[t.Mapping[str, float], ...] = ()  # for each sample, the rate of each raft group
+    group_rates: tuple[Mapping[str, float], ...] = ()  # for each sample, the rate of each raft group
     sample_seconds: tuple[float, ...] = ()  # for each sample, its length
 
     def compute_peak(self, seconds: float) -> float:
@@ -529,7 +530,7 @@ def select_tightest_log(write_rate: WriteRate, snapshots: RaftSnapshotBehavior) 
     return max(logs, key=lambda log: max(log[0].entries_per_second, default=0.0) / max(log[1], 1))
 
 
-def _compute_mean_rate(samples: t.Sequence[tuple[float, float]], max_seconds: float) -> float:
+def _compute_mean_rate(samples: Sequence[tuple[float, float]], max_seconds: float) -> float:
     """Return the mean rate during the first ``max_seconds`` of these pairs of rate and length."""
     entries = seconds = 0.0
     for rate, length in samples:
@@ -629,7 +630,7 @@ def would_fall_behind_log_retention(
     observation: Observation,
     health: Health,
     write_rate: WriteRate,
-    member_log_indexes: t.Mapping[str, int],
+    member_log_indexes: Mapping[str, int],
     start_seconds: float = MEMBER_START_SECONDS,
 ) -> bool:
     """Return whether a stopped member would start too late to catch up from the raft log.

@@ -8,6 +8,7 @@ This is the only file that imports jmespath, and it does so only if there are ch
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping, Sequence
 
 from ..base import compat
 from ..base.errors import BadInput, end_sentence
@@ -17,7 +18,7 @@ from .model import Reason
 class CustomChecks:
     """The user's check expressions. They are compiled before the cluster is read, so a typo fails early."""
 
-    def __init__(self, checks: t.Sequence[t.Mapping[str, str]]) -> None:
+    def __init__(self, checks: Sequence[Mapping[str, str]]) -> None:
         """Compile the checks.
 
         :param checks: each has the keys ``that`` (the expression) and ``says`` (the failure message).

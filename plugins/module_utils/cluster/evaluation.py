@@ -7,7 +7,7 @@ Anything that could not be read counts as unhealthy.
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from ..base.reasons import get_rule
@@ -108,19 +108,19 @@ def _find_members_unfit_for_quorum(observation: Observation, reasons: list[Reaso
     return unsafe_for_writes | without_pvc
 
 
-def add_health_problems(health: Health, reasons: t.Sequence[Reason]) -> Health:
+def add_health_problems(health: Health, reasons: Sequence[Reason]) -> Health:
     """Return a copy of the health result with these problems added."""
     return replace(health, healthy=health.healthy and not reasons, reasons=health.reasons + tuple(reasons))
 
 
-def add_broker_problems(health: Health, reasons: t.Sequence[Reason]) -> Health:
+def add_broker_problems(health: Health, reasons: Sequence[Reason]) -> Health:
     """Return a copy with the broker's problems, which come first if the members can serve the broker."""
     if not (health.groups and all(group.writes_possible for group in health.groups)):
         return add_health_problems(health, reasons)
     return replace(health, healthy=health.healthy and not reasons, reasons=(*reasons, *health.reasons))
 
 
-def remove_health_problems(health: Health, codes: t.Container[str]) -> Health:
+def remove_health_problems(health: Health, codes: Container[str]) -> Health:
     """Return a copy of the health result without the problems that have these reason codes.
 
     An operation uses this to ignore the problems that it causes itself.
@@ -149,7 +149,7 @@ def find_persistent_problem_code(health: Health) -> str:
     return next((reason.code for reason in stuck), "")
 
 
-def can_problems_clear_by_themselves(reasons: t.Iterable[Reason]) -> bool:
+def can_problems_clear_by_themselves(reasons: Iterable[Reason]) -> bool:
     """Return whether all of these problems can clear without intervention."""
     rules = [get_rule(reason.code) for reason in reasons]
     return not any(rule.is_stuck or rule.needs_intervention for rule in rules)
@@ -231,8 +231,8 @@ def _evaluate_restart_safety(
 
 def _explain_quorum_loss(
     group: GroupHealth,
-    views: t.Mapping[int, RaftGroupView],
-    remaining: t.Iterable[Member],
+    views: Mapping[int, RaftGroupView],
+    remaining: Iterable[Member],
     limits: HealthLimits,
 ) -> str:
     """Return why the group could not commit writes with only the remaining members; empty if it could."""
@@ -275,7 +275,7 @@ def _get_raft_status_by_member(observation: Observation, group: str) -> dict[int
     }
 
 
-def _check_raft_groups_agree(observation: Observation, groups: tuple[GroupHealth, ...]) -> t.Iterator[Reason]:
+def _check_raft_groups_agree(observation: Observation, groups: tuple[GroupHealth, ...]) -> Iterator[Reason]:
     for member in observation.members:
         if member.raft is None:
             continue
@@ -313,7 +313,7 @@ def _check_raft_groups_agree(observation: Observation, groups: tuple[GroupHealth
 
 def _check_stalled_snapshot_transfers(
     observation: Observation, groups: tuple[GroupHealth, ...], limits: HealthLimits
-) -> t.Iterator[Reason]:
+) -> Iterator[Reason]:
     """Report members that need a raft snapshot, on a server that never finishes sending a large one.
 
     This behavior was measured on RobustMQ v0.1.28.
@@ -343,7 +343,7 @@ def _check_stalled_snapshot_transfers(
 
 def _warn_about_different_leaders(
     observation: Observation, groups: tuple[GroupHealth, ...]
-) -> t.Iterator[Reason]:
+) -> Iterator[Reason]:
     """Warn if the raft groups have different leaders, which is harmless until a member must join or leave."""
     ordinals = {member.id: member.ordinal for member in observation.members}
     groups_by_leader: dict[int, list[str]] = {}

@@ -7,7 +7,7 @@ Operations embed these messages in their own errors, so each message names the o
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Container, Iterable, Iterator
 from dataclasses import replace
 
 from ..base.errors import end_sentence
@@ -24,7 +24,7 @@ from .views import RECENT_EVENT_SECONDS, parse_timestamp
 
 def find_health_problems(
     observation: Observation, sts: StatefulSetView, min_free_percent: int
-) -> t.Iterator[Reason]:
+) -> Iterator[Reason]:
     """Yield the problems with Kubernetes objects and health endpoints that make the cluster unhealthy.
 
     Raft problems are not included.
@@ -60,7 +60,7 @@ def tolerate_missing_volume_stats(observation: Observation) -> Observation:
     return replace(observation, members=tuple(map(mark_missing_volume_stats, observation.members)))
 
 
-def find_health_warnings(observation: Observation) -> t.Iterator[Reason]:
+def find_health_warnings(observation: Observation) -> Iterator[Reason]:
     """Yield the findings that the user should know about but that do not make the cluster unhealthy."""
     if observation.sts is not None:
         yield from pvc_findings.check_retention_policy(observation.sts.pvc_deletion_triggers)
@@ -92,7 +92,7 @@ def find_health_warnings(observation: Observation) -> t.Iterator[Reason]:
             yield from pvc_findings.check_pvc_not_recreated(member.pvc, annotations)
 
 
-def _check_members_reschedulable(observation: Observation) -> t.Iterator[Reason]:
+def _check_members_reschedulable(observation: Observation) -> Iterator[Reason]:
     """Warn about members whose pod could not be scheduled again if it were deleted.
 
     Members on a node that is not Ready are skipped, because the finding ``node_not_ready`` covers them.
@@ -105,7 +105,7 @@ def _check_members_reschedulable(observation: Observation) -> t.Iterator[Reason]
             yield Reason("nowhere_to_go", text, member.ordinal)
 
 
-def _check_members_run_latest_revision(observation: Observation) -> t.Iterator[Reason]:
+def _check_members_run_latest_revision(observation: Observation) -> Iterator[Reason]:
     """Warn if the members run different revisions, or if none runs the StatefulSet's update revision."""
     sts = observation.sts
     running = sorted({member.pod.revision for member in observation.members if member.pod})
@@ -120,7 +120,7 @@ def _check_members_run_latest_revision(observation: Observation) -> t.Iterator[R
         yield Reason("revisions_differ", text)
 
 
-def _check_service_routes_only_to_members(observation: Observation) -> t.Iterator[Reason]:
+def _check_service_routes_only_to_members(observation: Observation) -> Iterator[Reason]:
     """Warn if the client Service also routes to other pods, such as pods from a copied manifest."""
     if observation.sts is None or not observation.ready_endpoints:
         return
@@ -136,7 +136,7 @@ def _check_service_routes_only_to_members(observation: Observation) -> t.Iterato
         yield Reason("not_in_service", text)
 
 
-def _check_pdbs(observation: Observation) -> t.Iterator[Reason]:
+def _check_pdbs(observation: Observation) -> Iterator[Reason]:
     pods = [member.pod for member in observation.members if member.pod]
     all_ready = 0 < len(pods) == len(observation.members) and all(pod.ready for pod in pods)
     pdbs = observation.pdbs or ()
@@ -168,7 +168,7 @@ OUT_OF_MEMORY_HINT = (
 )
 
 
-def _warn_about_recent_restart(member: Member, now: float) -> t.Iterator[Reason]:
+def _warn_about_recent_restart(member: Member, now: float) -> Iterator[Reason]:
     if member.pod is None or not member.pod.crash_count:
         return
 
@@ -182,7 +182,7 @@ def _warn_about_recent_restart(member: Member, now: float) -> t.Iterator[Reason]
     yield Reason("restarted", text, member.ordinal, hint=hint)
 
 
-def _check_image_matches_template(member: Member, sts: StatefulSetView | None) -> t.Iterator[Reason]:
+def _check_image_matches_template(member: Member, sts: StatefulSetView | None) -> Iterator[Reason]:
     """Warn if the image was edited directly in the pod, which does not change the pod's revision."""
     if member.pod is None or sts is None or not sts.generation_observed:
         return
@@ -201,7 +201,7 @@ def _check_image_matches_template(member: Member, sts: StatefulSetView | None) -
         yield Reason("revisions_differ", text, member.ordinal)
 
 
-def _check_statefulset(observation: Observation, sts: StatefulSetView) -> t.Iterator[Reason]:
+def _check_statefulset(observation: Observation, sts: StatefulSetView) -> Iterator[Reason]:
     if sts.terminating:
         yield Reason(
             "set_missing", f"StatefulSet {sts.name} is being deleted, so its pods will not be recreated."
@@ -235,7 +235,7 @@ def _check_statefulset(observation: Observation, sts: StatefulSetView) -> t.Iter
         )
 
 
-def _check_services(observation: Observation, sts: StatefulSetView) -> t.Iterator[Reason]:
+def _check_services(observation: Observation, sts: StatefulSetView) -> Iterator[Reason]:
     """Check that the client Service and the headless Service exist and route to the members."""
     if observation.ready_endpoints is None:
         return
@@ -284,7 +284,7 @@ def list_client_stall_warnings(observation: Observation, profile: Profile) -> li
     return [Reason("restart_stalls_clients", text)]
 
 
-def _check_member_services(observation: Observation, sts: StatefulSetView) -> t.Iterator[Reason]:
+def _check_member_services(observation: Observation, sts: StatefulSetView) -> Iterator[Reason]:
     """Check that each member's DNS name leads to its Service, and that Service to its pod."""
     if misrouted_pods := observation.addresses.misrouted_pods:
         text = (
@@ -302,7 +302,7 @@ def _check_member_services(observation: Observation, sts: StatefulSetView) -> t.
             yield Reason("not_in_service", text, member.ordinal)
 
 
-def _check_pod(member: Member, events: t.Iterable[Event]) -> t.Iterator[Reason]:
+def _check_pod(member: Member, events: Iterable[Event]) -> Iterator[Reason]:
     pod = member.pod
     if pod is None:
         yield Reason("pod_missing", f"Member {member.ordinal} has no pod.", member.ordinal)
@@ -362,13 +362,13 @@ PROBE_EVENT_REASONS, TERMINATION_EVENT_REASONS, IMAGE_PULL_EVENT_REASONS = (
 )
 
 
-def _find_pod_event_message(pod: Pod, events: t.Iterable[Event], reasons: t.Container[str]) -> str:
+def _find_pod_event_message(pod: Pod, events: Iterable[Event], reasons: Container[str]) -> str:
     """Return the message of the pod's latest event with one of these reasons, or an empty string."""
     return _find_latest_event_message(f"Pod/{pod.name}", pod.created_at, events, reasons)
 
 
 def _find_latest_event_message(
-    involved_object: str, since: str, events: t.Iterable[Event], reasons: t.Container[str]
+    involved_object: str, since: str, events: Iterable[Event], reasons: Container[str]
 ) -> str:
     """Return the message of the object's latest event with one of these reasons, or an empty string.
 
@@ -395,7 +395,7 @@ def _collect_failed_queries(member: Member) -> dict[str, str]:
     return failures
 
 
-def _check_member_responses(member: Member, observation: Observation) -> t.Iterator[Reason]:
+def _check_member_responses(member: Member, observation: Observation) -> Iterator[Reason]:
     pod = member.pod
     if pod is None:
         return
@@ -454,7 +454,7 @@ def _get_elapsed_startup_seconds(pod: Pod, now: float) -> int | None:
     return max(0, int(now - started_at))
 
 
-def _check_node(member: Member, observation: Observation) -> t.Iterator[Reason]:
+def _check_node(member: Member, observation: Observation) -> Iterator[Reason]:
     pod = member.pod
     if pod is None or not pod.node:
         return
@@ -480,7 +480,7 @@ def _check_node(member: Member, observation: Observation) -> t.Iterator[Reason]:
 
 def _check_member_receives_service_traffic(
     member: Member, observation: Observation, client_service: str
-) -> t.Iterator[Reason]:
+) -> Iterator[Reason]:
     """Check that a Ready member receives traffic from the Services that should route to it.
 
     The client Service must route to every member. Other Services may select only some members, such as the
@@ -512,7 +512,7 @@ def _check_member_receives_service_traffic(
 
 def _check_pvc(
     member: Member, observation: Observation, sts: StatefulSetView, min_free_percent: int
-) -> t.Iterator[Reason]:
+) -> Iterator[Reason]:
     pvc = member.pvc
     if pvc is None:
         if not sts.has_pvc_template:  # _check_statefulset reports this

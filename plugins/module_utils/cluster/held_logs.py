@@ -8,7 +8,7 @@ on a healthy cluster. So a snapshot that is far behind the log shows that the ho
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable, Iterator, Mapping
 
 from ..server import log_hold
 from ..server.duties import LOG_HOLD
@@ -26,7 +26,7 @@ UNCONFIRMED_CAUSES = (
 )
 
 
-def compute_room_by_group(sts: StatefulSetView | None, members: t.Iterable[Member]) -> dict[str, int]:
+def compute_room_by_group(sts: StatefulSetView | None, members: Iterable[Member]) -> dict[str, int]:
     """Return how many more entries the hold can keep, for each group in which it is seen to work.
 
     The hold must work on every member that answers, because any of them can become the leader. It must also
@@ -88,7 +88,7 @@ def describe_for_plan(observation: Observation) -> list[str]:
     return notes
 
 
-def list_status_warnings(observation: Observation, profile: Profile) -> t.Iterator[Reason]:
+def list_status_warnings(observation: Observation, profile: Profile) -> Iterator[Reason]:
     """Yield a warning that offers the log hold, or the state of the hold while a member depends on it."""
     sts = observation.sts
     if sts is None or sts.replicas < 2:
@@ -133,5 +133,5 @@ def _list_unconfirmed_groups(observation: Observation) -> list[str]:
     return sorted(purged - observation.snapshot_behavior.hold_room_entries.keys())
 
 
-def _format_rooms(rooms: t.Mapping[str, int]) -> str:
+def _format_rooms(rooms: Mapping[str, int]) -> str:
     return ", ".join(f"{entries} entries in {group}" for group, entries in sorted(rooms.items()))

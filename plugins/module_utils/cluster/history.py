@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Container, Iterable
 
 from ..base.aliases import Object
 from ..base.errors import BadInput, Refused
@@ -51,7 +52,7 @@ def get_update_partition(statefulset: Object) -> int:
     return int(rolling_update.get("partition") or 0)
 
 
-def list_owned_revisions(revisions: t.Iterable[Object], statefulset: Object) -> list[Object]:
+def list_owned_revisions(revisions: Iterable[Object], statefulset: Object) -> list[Object]:
     """Return the ControllerRevisions that the StatefulSet owns, newest first."""
     uid = statefulset["metadata"]["uid"]
     owned = [revision for revision in revisions if uid in get_owner_uids(revision)]
@@ -67,13 +68,13 @@ def get_revision_template(controller_revision: Object) -> Object:
     }
 
 
-def index_revision_templates(revisions: t.Iterable[Object], statefulset: Object) -> dict[str, Object]:
+def index_revision_templates(revisions: Iterable[Object], statefulset: Object) -> dict[str, Object]:
     """Return the pod templates of the StatefulSet's revisions, by revision name."""
     owned = list_owned_revisions(revisions, statefulset)
     return {each["metadata"]["name"]: get_revision_template(each) for each in owned}
 
 
-def drop_empty_fields(tree: t.Any, empty_values: t.Container[t.Any]) -> t.Any:
+def drop_empty_fields(tree: t.Any, empty_values: Container[t.Any]) -> t.Any:
     """Return a copy of nested data without the fields that have one of these values.
 
     This makes pod templates comparable, because a serializer may omit empty fields.
@@ -86,7 +87,7 @@ def drop_empty_fields(tree: t.Any, empty_values: t.Container[t.Any]) -> t.Any:
     return {key: value for key, value in cleaned.items() if value not in empty_values}
 
 
-def find_previous_revision(revisions: t.Iterable[Object], statefulset: Object) -> Object | None:
+def find_previous_revision(revisions: Iterable[Object], statefulset: Object) -> Object | None:
     """Return the revision that a rollback returns to by default, or None if there is no other revision.
 
     The candidates, in order of preference:
@@ -119,7 +120,7 @@ def find_previous_revision(revisions: t.Iterable[Object], statefulset: Object) -
 
 
 def choose_rollback_revision(
-    revisions: t.Iterable[Object], statefulset: Object, requested: str | None
+    revisions: Iterable[Object], statefulset: Object, requested: str | None
 ) -> Object:
     """Return the ControllerRevision to roll back to.
 

@@ -8,6 +8,7 @@ The records are annotations of the members' StatefulSet. An account that can for
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Collection, Iterable, Mapping
 
 from ..base.aliases import Object
 from ..base.errors import Refused
@@ -47,7 +48,7 @@ class ImageFacts(t.NamedTuple):
     records: tuple[TrialRecord, ...] = ()
 
     @classmethod
-    def from_annotations(cls, profile: Profile, annotations: t.Mapping[str, str]) -> ImageFacts:
+    def from_annotations(cls, profile: Profile, annotations: Mapping[str, str]) -> ImageFacts:
         """Return the facts with the intact records among a StatefulSet's annotations."""
         keys = sorted(key for key in annotations if key.startswith(TRIAL_ANNOTATION_PREFIX))
         return cls(profile, tuple(filter(None, (_parse_record(key, annotations[key]) for key in keys))))
@@ -95,7 +96,7 @@ class ImageFacts(t.NamedTuple):
             return ""
         return f"the tag of image {image} names no RobustMQ release that this feature was tested with."
 
-    def assume_passed(self, image: str, old_images: t.Iterable[str] = ()) -> ImageFacts:
+    def assume_passed(self, image: str, old_images: Iterable[str] = ()) -> ImageFacts:
         """Return the facts as they would be if the image's outstanding trials passed."""
         missing = (old for old in self.list_trials(image, old_images) if not self.find_record(image, old))
         return self._replace(records=(*self.records, *(TrialRecord(old, image) for old in missing)))
@@ -104,13 +105,13 @@ class ImageFacts(t.NamedTuple):
         """Return whether the duty works with the image, or a trial can still show that."""
         return not self.assume_passed(image).explain_unusable_duty(image, duty)
 
-    def list_trials(self, image: str, old_images: t.Iterable[str]) -> list[str]:
+    def list_trials(self, image: str, old_images: Iterable[str]) -> list[str]:
         """Return the ``old_image`` of each record that a change to this image needs."""
         if self.is_listed(image):
             return sorted(old for old in old_images if not self.is_listed(old))
         return [*sorted(old_images), ""]
 
-    def check_storage_format(self, data_images: t.Collection[str], image: str) -> list[Refused]:
+    def check_storage_format(self, data_images: Collection[str], image: str) -> list[Refused]:
         """Return an error if the image is known not to read the data of one of ``data_images``."""
         errors = versions.check_storage_format(self.profile, data_images, image)
         for old in sorted(set(data_images) - {image}):
@@ -132,7 +133,7 @@ class ImageFacts(t.NamedTuple):
         return next(filter(None, causes), "")
 
     def check_rolling_update(
-        self, member_images: t.Collection[str], image: str, broker_images: t.Iterable[str] = ()
+        self, member_images: Collection[str], image: str, broker_images: Iterable[str] = ()
     ) -> list[Refused]:
         """Return an error if the image cannot run beside the servers, unless a member already has it."""
         for old in () if image in member_images else sorted({*member_images, *broker_images}):
@@ -144,7 +145,7 @@ class ImageFacts(t.NamedTuple):
         return []
 
     def check_version_change(
-        self, data_images: t.Collection[str], image: str, allow_downgrade: bool, allow_unknown_version: bool
+        self, data_images: Collection[str], image: str, allow_downgrade: bool, allow_unknown_version: bool
     ) -> list[Refused]:
         """Return the failed preconditions of a change of image. A passed trial replaces a tag's version."""
         others = sorted(set(data_images) - {image})

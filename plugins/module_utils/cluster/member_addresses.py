@@ -9,6 +9,7 @@ member's own Service (see ``render/member_services``).
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable, Sequence
 
 from ..base.aliases import Object
 from ..k8s.objects import get_desired_ordinals, get_owner_uids
@@ -42,14 +43,14 @@ def format_service_name(cluster_name: str, ordinal: int) -> str:
     return f"{cluster_name}-member-{ordinal}"
 
 
-def select_slices(slices: t.Iterable[Object], service_name: str, controller: str = "") -> list[Object]:
+def select_slices(slices: Iterable[Object], service_name: str, controller: str = "") -> list[Object]:
     """Return a Service's EndpointSlices; with ``controller``, only those that this controller manages."""
     required = {SERVICE_NAME_LABEL: service_name, **({MANAGED_BY_LABEL: controller} if controller else {})}
     return [obj for obj in slices if required.items() <= (obj["metadata"].get("labels") or {}).items()]
 
 
 def parse_member_addresses(
-    slices: t.Sequence[Object], cluster_name: str, headless_name: str, ordinals: t.Iterable[int]
+    slices: Sequence[Object], cluster_name: str, headless_name: str, ordinals: Iterable[int]
 ) -> MemberAddresses:
     """Return what the DNS names of the members with these ordinals resolve to.
 
@@ -75,7 +76,7 @@ def parse_member_addresses(
     return MemberAddresses(True, tuple(misrouted_pods), is_switching)
 
 
-def parse_statefulset_addresses(slices: t.Sequence[Object], statefulset: Object | None) -> MemberAddresses:
+def parse_statefulset_addresses(slices: Sequence[Object], statefulset: Object | None) -> MemberAddresses:
     """Return what the DNS names of a StatefulSet's pods resolve to."""
     if statefulset is None:
         return MemberAddresses()

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-import typing as t
+from collections.abc import Iterable, Iterator, Mapping
 
 from ..base.aliases import Object
 from ..base.errors import Refused
@@ -118,7 +118,7 @@ def is_about_to_terminate(ordinal: int, pod: Pod, sts: StatefulSetView) -> bool:
     return pod.terminating or (pod.revision != sts.update_revision and is_at_or_above_partition(ordinal, sts))
 
 
-def find_orphaned_pods(pods: t.Iterable[Object], name: str) -> dict[int, Object]:
+def find_orphaned_pods(pods: Iterable[Object], name: str) -> dict[int, Object]:
     """Return the pods that were left running when StatefulSet ``name`` was deleted, by ordinal.
 
     Such a pod has a member's name, mounts that member's PVC, and has no controller.
@@ -174,7 +174,7 @@ def find_unfinished_offline_upgrade(statefulset: Object | None) -> Reason | None
     return Reason("upgrade_unfinished", text)
 
 
-def check_unfinished_operations(annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
+def check_unfinished_operations(annotations: Mapping[str, str]) -> Iterator[Reason]:
     """Yield a finding for each unfinished first deployment, hibernation, scaling or fencing of a member.
 
     These operations change which members run, so no other operation may change the StatefulSet meanwhile.
@@ -194,7 +194,7 @@ def check_unfinished_operations(annotations: t.Mapping[str, str]) -> t.Iterator[
         yield Reason("member_fenced", text, hint_values={"ordinal": ordinal})
 
 
-def read_fenced_ordinal(annotations: t.Mapping[str, str]) -> int | None:
+def read_fenced_ordinal(annotations: Mapping[str, str]) -> int | None:
     """Return the ordinal of the fenced member; None if there is none, or if the annotation is damaged."""
     record = try_parse_record(StoppedMember, annotations.get(FENCED_ANNOTATION))
     return record.ordinal if record else None
@@ -235,7 +235,7 @@ def format_ordinals_on_old_revisions(observation: Observation, sts: StatefulSetV
     )
 
 
-def check_no_update_in_progress(observation: Observation) -> t.Iterator[Refused]:
+def check_no_update_in_progress(observation: Observation) -> Iterator[Refused]:
     """Yield a failed precondition if a rolling update is in progress.
 
     During an update, a pod that is recreated could come back with a different revision.

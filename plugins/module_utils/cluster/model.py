@@ -8,6 +8,7 @@ Small records are named tuples. A dataclass takes ten times as long to define, w
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from ..base.errors import Refused
@@ -111,12 +112,12 @@ class Pvc:
     volume: str
     storage_class: str | None = None
     modes: frozenset[str] = frozenset()  # the access modes and the volume mode
-    labels: t.Mapping[str, str] = field(default_factory=dict)
-    owners: t.Mapping[str, str] = field(default_factory=dict)  # UID -> kind and name
+    labels: Mapping[str, str] = field(default_factory=dict)
+    owners: Mapping[str, str] = field(default_factory=dict)  # UID -> kind and name
     resource_version: str = ""  # used as the precondition of a write
     terminating: bool = False
     finalizers: tuple[str, ...] = ()
-    conditions: t.Mapping[str, str] = field(default_factory=dict)  # type -> message, for true conditions
+    conditions: Mapping[str, str] = field(default_factory=dict)  # type -> message, for true conditions
     resize_status: str = ""  # from status.allocatedResourceStatuses
     mounts: tuple[PvcMount, ...] = ()
     holders: tuple[str, ...] = ()  # see ``pvc_holders``; only an observation of the members sets this
@@ -164,7 +165,7 @@ class Member:
     pvc: Pvc | None
     ready: ProbeResult
     alive: ProbeResult
-    raft: t.Mapping[str, RaftGroupView] | None  # by raft group; None if the raft status could not be read
+    raft: Mapping[str, RaftGroupView] | None  # by raft group; None if the raft status could not be read
     raft_error: ProbeResult
     # The raft groups in which its agent reports missing records. Read only while a member does not answer.
     damaged_groups: tuple[str, ...] = ()
@@ -190,7 +191,7 @@ class StatefulSetView:
     image: str
     strategy: str = "RollingUpdate"  # or OnDelete
     template_hash: str = ""  # hash of the pod template
-    annotations: t.Mapping[str, str] = field(default_factory=dict)
+    annotations: Mapping[str, str] = field(default_factory=dict)
     resource_version: str = ""  # used as the precondition of a write
     pod_create_error: str = ""  # the controller's error, if its last attempt to create a pod failed
     config_map: str = ""  # the ConfigMap that the pod template mounts
@@ -228,7 +229,7 @@ class Reason:
     pvc: str | None = None
     hint: str = ""
     # The values of the placeholders in the code's hint. The default for ``ordinal`` is ``member``.
-    hint_values: t.Mapping[str, object] = field(default_factory=dict, compare=False)
+    hint_values: Mapping[str, object] = field(default_factory=dict, compare=False)
 
     @classmethod
     def from_error(cls, error: Refused) -> Reason:
@@ -264,27 +265,27 @@ class Observation:
     missing_config_maps: tuple[str, ...] = ()  # ConfigMaps that the pod template needs but that do not exist
     # (pod name, ordinal) for each other pod that can write to the PVC of the member with that ordinal
     foreign_pvc_writers: tuple[tuple[str, int], ...] = ()
-    nodes: t.Mapping[str, Node] = field(default_factory=dict)  # the nodes that run members
+    nodes: Mapping[str, Node] = field(default_factory=dict)  # the nodes that run members
     # The members whose node would reject a pod of the newest template, for example because it is cordoned.
     displaced_ordinals: frozenset[int] = frozenset()
     # ordinal -> a sentence that says why the member could not be scheduled again if its pod were deleted now
-    unschedulable_reasons: t.Mapping[int, str] = field(default_factory=dict)
+    unschedulable_reasons: Mapping[int, str] = field(default_factory=dict)
     pdbs: tuple[DisruptionBudget, ...] | None = None  # None if they could not be read
     # Service -> UIDs of the pods that receive its traffic. None if the EndpointSlices could not be read.
-    ready_endpoints: t.Mapping[str, frozenset[str]] | None = None
+    ready_endpoints: Mapping[str, frozenset[str]] | None = None
     # Service -> UIDs of the pods that it selects but sends no traffic to
-    unready_endpoints: t.Mapping[str, frozenset[str]] = field(default_factory=dict)
+    unready_endpoints: Mapping[str, frozenset[str]] = field(default_factory=dict)
     addresses: MemberAddresses = field(default_factory=MemberAddresses)
     events: tuple[Event, ...] = ()
     pvcs_readable: bool = True
     read_errors: tuple[Reason, ...] = ()  # failed requests to the Kubernetes API
     snapshot_behavior: RaftSnapshotBehavior = DEFAULT_SNAPSHOT_BEHAVIOR  # from the server's profile
     # ordinal -> how the member's records compare with the others'. None if no comparison was made.
-    content_comparisons: t.Mapping[int, RecordComparison] | None = None
+    content_comparisons: Mapping[int, RecordComparison] | None = None
     blocked_proxy: Reason | None = None  # set if a NetworkPolicy probably keeps the members from answering
 
     @property
-    def annotations(self) -> t.Mapping[str, str]:
+    def annotations(self) -> Mapping[str, str]:
         """The StatefulSet's annotations; empty if there is no StatefulSet."""
         return self.sts.annotations if self.sts else {}
 

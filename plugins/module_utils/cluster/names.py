@@ -10,6 +10,7 @@ from __future__ import annotations
 import hashlib
 import re
 import typing as t
+from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from ..base.aliases import Object
@@ -203,7 +204,7 @@ def parse_pvc_ordinal(pvc_name: str, name: str, template: str) -> int | None:
 
 
 def filter_cluster_pvcs(
-    pvcs: t.Iterable[Object], name: str, statefulset: Object | None, pods: t.Iterable[Object]
+    pvcs: Iterable[Object], name: str, statefulset: Object | None, pods: Iterable[Object]
 ) -> list[Object]:
     """Return the PVCs that belong to StatefulSet ``name``, whatever its volumeClaimTemplates are called.
 
@@ -358,7 +359,7 @@ def build_guard_finalizer_patch(pvc: Object, enabled: bool) -> Object | None:
     return _build_finalizers_patch(pvc, (GUARD_FINALIZER,), enabled)
 
 
-def has_guard_or_replacement_finalizer(finalizers: t.Container[str]) -> bool:
+def has_guard_or_replacement_finalizer(finalizers: Container[str]) -> bool:
     """Return whether any of these finalizers belongs to this Ansible collection, which alone removes them.
 
     There are two: one guards a PVC against deletion, and the other is set while a member's volume is being
@@ -378,7 +379,7 @@ def build_finalizer_removal_patch(pvc: Object) -> Object | None:
     )
 
 
-def _build_finalizers_patch(pvc: Object, to_remove: t.Container[str], add_guard: bool) -> Object:
+def _build_finalizers_patch(pvc: Object, to_remove: Container[str], add_guard: bool) -> Object:
     metadata = pvc["metadata"]
     finalizers = [finalizer for finalizer in metadata.get("finalizers", ()) if finalizer not in to_remove]
     if add_guard:
@@ -391,7 +392,7 @@ def _build_finalizers_patch(pvc: Object, to_remove: t.Container[str], add_guard:
 REPLACING_ANNOTATION = f"{KEY_PREFIX}replacing"  # on the StatefulSet: a ReplacementRecord as JSON
 
 
-def parse_replacement_annotation(annotations: t.Mapping[str, str]) -> ReplacementRecord | None:
+def parse_replacement_annotation(annotations: Mapping[str, str]) -> ReplacementRecord | None:
     """Return the progress of a member's volume replacement from the StatefulSet's annotations.
 
     Return None if the annotation is missing, and ``UNREADABLE_REPLACEMENT`` if it is invalid.
@@ -412,7 +413,7 @@ def build_replacement_annotation_patch(
     return {"metadata": {"resourceVersion": resource_version, "annotations": {REPLACING_ANNOTATION: text}}}
 
 
-def read_unfinished_replacement(annotations: t.Mapping[str, str]) -> ReplacementRecord | None:
+def read_unfinished_replacement(annotations: Mapping[str, str]) -> ReplacementRecord | None:
     """Return the saved progress of an unfinished volume replacement, or None if there is none."""
     record = parse_replacement_annotation(annotations)
     return None if record is None or record.phase == PHASE_DONE else record
@@ -488,7 +489,7 @@ def _is_raft_id_derived_from_ordinal(profile: Profile, statefulset: Object) -> b
     return False
 
 
-def check_server_profile_matches(statefulset: Object, requested: str) -> t.Iterator[Refused]:
+def check_server_profile_matches(statefulset: Object, requested: str) -> Iterator[Refused]:
     """Yield an error if the StatefulSet's profile is unknown, ambiguous or not the requested one."""
     declared = detect_statefulset_profiles(statefulset)
     sources = " and ".join(

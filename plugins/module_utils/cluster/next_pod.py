@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import contextlib
-import typing as t
+from collections.abc import Callable, Iterable
 
 from ..base.aliases import Object
 from ..k8s.pod_references import find_configmap_and_secret_references
@@ -18,7 +18,7 @@ def get_revision(pod: Object) -> str:
     return str((pod["metadata"].get("labels") or {}).get("controller-revision-hash", ""))
 
 
-def index_templates_by_revision(revisions: t.Iterable[Object], statefulset: Object) -> dict[str, Object]:
+def index_templates_by_revision(revisions: Iterable[Object], statefulset: Object) -> dict[str, Object]:
     """Return the StatefulSet's pod templates by revision name.
 
     The API server does not validate a revision's data, so a template that cannot be evaluated is left out.
@@ -58,7 +58,7 @@ def predict_pod(pod: Object, template: Object, old_template: Object | None = Non
     running, new, old = pod["spec"], template["spec"], old_template["spec"] if old_template else {}
     spec = {key: value for key, value in running.items() if key not in old} | new
 
-    def list_added(field: str, identify: t.Callable[[Object], object]) -> list[Object]:
+    def list_added(field: str, identify: Callable[[Object], object]) -> list[Object]:
         declared = [identify(each) for source in (old, new) for each in source.get(field) or ()]
         return [each for each in running.get(field) or () if identify(each) not in declared]
 

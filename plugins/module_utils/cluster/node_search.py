@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
 from ..base.aliases import Object
 from ..base.errors import InvalidObject
@@ -20,12 +21,12 @@ class PodToPlace(t.NamedTuple):
 
     pod: Object
     volume: Object | None = None
-    peer_nodes: t.Sequence[str] = ()
+    peer_nodes: Sequence[str] = ()
 
 
 def iter_node_pages(
     kube: Kube, label_selector: str = "", first_page_size: int = PAGE_SIZE
-) -> t.Iterator[list[Object]]:
+) -> Iterator[list[Object]]:
     """Yield the nodes page by page, without their bulkiest parts: cached images and managed fields."""
     for page in kube.iter_pages("Node", label_selector=label_selector, first_page_size=first_page_size):
         for node in page.items:
@@ -39,7 +40,7 @@ def list_all_nodes(kube: Kube) -> list[Object]:
     return [node for page in iter_node_pages(kube) for node in page]
 
 
-def read_nodes_until(kube: Kube, is_enough: t.Callable[[list[Object]], bool]) -> list[Object]:
+def read_nodes_until(kube: Kube, is_enough: Callable[[list[Object]], bool]) -> list[Object]:
     """Return the first nodes for which ``is_enough`` is true, or else all nodes."""
     nodes: list[Object] = []
     for page in iter_node_pages(kube, first_page_size=SMALL_PAGE_SIZE):
@@ -57,9 +58,9 @@ def read_node(kube: Kube, name: str) -> Object | None:
 def find_schedulable_nodes(
     kube: Kube,
     request: PodToPlace,
-    known: t.Mapping[str, Object],
+    known: Mapping[str, Object],
     count: int,
-    avoided: t.Collection[str] = (),
+    avoided: Collection[str] = (),
 ) -> dict[str, Object]:
     """Return ``known`` with more nodes, until ``count`` of them could run the pod or there are no more.
 
@@ -84,7 +85,7 @@ def find_schedulable_nodes(
 
 
 def read_nodes_for_moves(
-    kube: Kube, requests: t.Sequence[PodToPlace], places: t.Collection[str] = (), page_size: int = PAGE_SIZE
+    kube: Kube, requests: Sequence[PodToPlace], places: Collection[str] = (), page_size: int = PAGE_SIZE
 ) -> dict[str, Object]:
     """Return, by name, the nodes that show whether these pods can move.
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import copy
 import typing as t
+from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ..base.aliases import Object, Options
@@ -21,7 +22,7 @@ from ..k8s.quantities import parse_quantity
 from ..server.profiles import find_server_container
 from .names import KEY_PREFIX, MEMBER_CONTAINER
 
-StringMap = t.Mapping[str, str]
+StringMap = Mapping[str, str]
 
 LABELS_SPEC: dict[str, t.Any] = {
     "labels": {"type": "dict", "default": {}},
@@ -119,7 +120,7 @@ def parse_pod_settings(params: Options, option_prefix: str = "") -> Object:
     return {key: value for key, value in pod_settings.items() if value}
 
 
-def normalize_tolerations(option: str, tolerations: t.Iterable[Object]) -> list[Object]:
+def normalize_tolerations(option: str, tolerations: Iterable[Object]) -> list[Object]:
     """Return the tolerations with each ``value`` as a string. YAML parses ``value: true`` as a boolean.
 
     :raises BadInput: a value cannot be converted to a string.
@@ -132,7 +133,7 @@ def normalize_tolerations(option: str, tolerations: t.Iterable[Object]) -> list[
 
 
 def inherit_from_statefulset(
-    statefulset: Object | None, configured: ObjectDefaults, service_selectors: t.Sequence[StringMap] = ()
+    statefulset: Object | None, configured: ObjectDefaults, service_selectors: Sequence[StringMap] = ()
 ) -> ObjectDefaults:
     """Return the ``configured`` labels, annotations and pod settings, plus those of the StatefulSet.
 
@@ -184,7 +185,7 @@ def has_inheritable_labels(statefulset: Object) -> bool:
 
 
 def _filter_inheritable_metadata(
-    metadata: Object, kind: str, excluded_keys: t.Container[str]
+    metadata: Object, kind: str, excluded_keys: Container[str]
 ) -> dict[str, str]:
     entries = metadata.get(kind) or {}
     inheritable = {}
@@ -222,7 +223,7 @@ HELPER_WORKLOAD_KINDS = ("Pod", "Job")
 
 
 def apply_defaults(
-    obj: Object, defaults: ObjectDefaults, member_namespace: str, limit_ranges: t.Sequence[Object] = ()
+    obj: Object, defaults: ObjectDefaults, member_namespace: str, limit_ranges: Sequence[Object] = ()
 ) -> Object:
     """Return a copy of a new object with the defaults added. Its own labels and annotations take precedence.
 
@@ -264,7 +265,7 @@ def merge_metadata(metadata: Object, labels: StringMap, annotations: StringMap) 
 
 
 def _apply_defaults_to_helper_pod(
-    pod: Object, defaults: ObjectDefaults, limit_ranges: t.Sequence[Object]
+    pod: Object, defaults: ObjectDefaults, limit_ranges: Sequence[Object]
 ) -> Object:
     """Return a helper (non-member) pod or pod template with the defaults added.
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import time
 import typing as t
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 
@@ -67,7 +68,7 @@ class RecordComparisonCache:
         self._cache_keys: dict[int, tuple[object, ...]] = {}
         self._comparisons: dict[int, RecordComparison] = {}
 
-    def lookup(self, cache_keys: t.Mapping[int, tuple[object, ...]]) -> dict[int, RecordComparison] | None:
+    def lookup(self, cache_keys: Mapping[int, tuple[object, ...]]) -> dict[int, RecordComparison] | None:
         """Return the cached comparisons by ordinal, or None if they have expired or any cache key differs."""
         if time.monotonic() > self._expires_at or not cache_keys.items() <= self._cache_keys.items():
             return None
@@ -96,14 +97,14 @@ class Observer:
     profile: Profile
     measure: bool = True  # read the volumes' free space from the kubelets
     # Returns whether a pod is about to terminate. Requests to such a pod hang, so they get a short timeout.
-    leaving: t.Callable[[int, Pod, StatefulSetView], bool] = lambda ordinal, pod, sts: False
+    leaving: Callable[[int, Pod, StatefulSetView], bool] = lambda ordinal, pod, sts: False
     # When to compare the members' records: if they may differ (auto), always (full), or never (off).
     content: str = COMPARE_AUTO
     comparison_cache: RecordComparisonCache = field(default_factory=RecordComparisonCache, compare=False)
     crash_log_cache: CrashLogCache = field(default_factory=dict, compare=False)
     restart_pod_uids: frozenset[str] = frozenset()  # pods to recreate although their template is unchanged
     # Chooses the profile from the StatefulSet in each observation, for callers that have not read it yet.
-    profile_of: t.Callable[[Object | None], Profile] | None = None
+    profile_of: Callable[[Object | None], Profile] | None = None
     # Record a snapshot install on the StatefulSet. For operations that write, outside check mode.
     records_installs: bool = False
 
@@ -208,7 +209,7 @@ class Observer:
         )
 
     def _build_pod_views(
-        self, owned_pods: t.Mapping[int, Object], ordinals: t.Iterable[int]
+        self, owned_pods: Mapping[int, Object], ordinals: Iterable[int]
     ) -> dict[int, Pod | None]:
         pods: dict[int, Pod | None] = dict.fromkeys(ordinals)
         for ordinal in pods.keys() & owned_pods.keys():
@@ -339,7 +340,7 @@ class Observer:
         return recreated, updated
 
     def _find_unschedulable_members(
-        self, pods: t.Mapping[int, Object], obstacles: t.Mapping[int, str], pvcs: t.Mapping[int, Pvc]
+        self, pods: Mapping[int, Object], obstacles: Mapping[int, str], pvcs: Mapping[int, Pvc]
     ) -> dict[int, str]:
         """Return the members whose pod no node would accept if it were recreated, as ordinal -> explanation.
 
@@ -410,7 +411,7 @@ class Observer:
 
     def _compare_records_if_needed(
         self, pool: ThreadPoolExecutor, members: tuple[Member, ...]
-    ) -> t.Mapping[int, RecordComparison] | None:
+    ) -> Mapping[int, RecordComparison] | None:
         """Return the comparison of each member's records by ordinal, or None if no comparison is made."""
         if self.content == COMPARE_OFF:
             return None
@@ -462,7 +463,7 @@ class Observer:
 
     def _count_records_of_separate_clusters(
         self, pool: ThreadPoolExecutor, members: tuple[Member, ...]
-    ) -> t.Mapping[int, RecordComparison] | None:
+    ) -> Mapping[int, RecordComparison] | None:
         """Count each member's records, for the case that every member has formed a cluster of its own.
 
         Return the counts by ordinal if all members are empty, otherwise None.
@@ -493,7 +494,7 @@ class Observer:
         return find_pod_creation_error(list_object_events(self.kube, self.namespace, sts.uid))
 
     def _query_running_members(
-        self, pool: ThreadPoolExecutor, pods: t.Mapping[int, Pod | None], sts: StatefulSetView | None
+        self, pool: ThreadPoolExecutor, pods: Mapping[int, Pod | None], sts: StatefulSetView | None
     ) -> dict[int, PendingMemberQueries]:
         """Start the health queries of every member whose container is running, and return them by ordinal."""
         queries = {}
@@ -582,8 +583,8 @@ def read_revision_templates(kube: Kube, statefulset: Object) -> dict[str, Object
 
 def _parse_member_pvcs(
     raw_pvcs: list[Object],
-    ordinals_by_pvc: t.Mapping[str, int],
-    mounts: t.Mapping[str, tuple[PvcMount, ...]],
+    ordinals_by_pvc: Mapping[str, int],
+    mounts: Mapping[str, tuple[PvcMount, ...]],
     usage_by_node: cluster_views.VolumeUsageByNode,
 ) -> dict[int, Pvc]:
     """Return the members' PVCs by ordinal. Other PVCs in the list are ignored."""
@@ -597,8 +598,8 @@ def _parse_member_pvcs(
 
 
 def _find_other_pods_writing_to_pvcs(
-    ordinals_by_pvc: t.Mapping[str, int], mounts: t.Mapping[str, tuple[PvcMount, ...]]
-) -> t.Iterator[tuple[str, int]]:
+    ordinals_by_pvc: Mapping[str, int], mounts: Mapping[str, tuple[PvcMount, ...]]
+) -> Iterator[tuple[str, int]]:
     """Find pods, other than the member's own, that can write to a member's PVC.
 
     Yield each such pod's name with the ordinal of the member that owns the PVC.
@@ -608,7 +609,7 @@ def _find_other_pods_writing_to_pvcs(
             yield pod_name, ordinal
 
 
-def _list_peers_to_query(member: Member, members: t.Iterable[Member]) -> list[Member]:
+def _list_peers_to_query(member: Member, members: Iterable[Member]) -> list[Member]:
     """Return the other members that lead a raft group, or all of them if the leadership may have changed."""
     peers = [peer for peer in members if peer.ordinal != member.ordinal]
     leadership = _get_leader_and_term_by_group(member)
@@ -642,7 +643,7 @@ def _get_process_identity(pod: Pod) -> tuple[str, int, bool]:
 
 
 def _parse_health_reply(
-    response: HttpResponse | calls.FailedCall | None, parse: t.Callable[[int, bytes], ProbeResult]
+    response: HttpResponse | calls.FailedCall | None, parse: Callable[[int, bytes], ProbeResult]
 ) -> ProbeResult:
     if response is None:
         return NOT_QUERIED

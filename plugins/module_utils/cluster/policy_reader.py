@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import contextlib
-import typing as t
+from collections.abc import Mapping, Sequence
 
 from ..base.aliases import Object
 from ..base.errors import PcError
@@ -19,7 +19,7 @@ CILIUM_API_GROUP = "cilium.io"
 
 
 def diagnose_silent_members(
-    kube: Kube, statefulset: Object, members: t.Sequence[Member], nodes: t.Mapping[str, Node]
+    kube: Kube, statefulset: Object, members: Sequence[Member], nodes: Mapping[str, Node]
 ) -> Reason | None:
     """Return a problem if a NetworkPolicy probably hides the members. Otherwise no request is sent."""
     if not any(blocked_proxy.has_failed_with(member, *blocked_proxy.SILENT_CODES) for member in members):

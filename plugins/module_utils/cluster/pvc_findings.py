@@ -10,7 +10,7 @@ that only ``pc_pvc_check`` can make, such as those of the template and the Persi
 from __future__ import annotations
 
 import re
-import typing as t
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from ..base.errors import Forbidden, end_sentence
@@ -52,7 +52,7 @@ def build_pvc_finding(pvc: Pvc, code: str, message: str, **hint_values: object) 
     return Reason(code, message, pvc.ordinal, pvc=pvc.name, hint_values=hint_values)
 
 
-def check_retention_policy(deletion_triggers: t.Iterable[str]) -> t.Iterator[Reason]:
+def check_retention_policy(deletion_triggers: Iterable[str]) -> Iterator[Reason]:
     """Yield a finding for each case in which the StatefulSet's retention policy deletes PVCs."""
     for trigger in deletion_triggers:
         yield Reason(
@@ -98,7 +98,7 @@ def is_deleted_by_replacement(pvc: Pvc, replacement: ReplacementRecord | None) -
     return pvc.terminating and replacement is not None and replacement.ordinal == pvc.ordinal
 
 
-def check_pvc_not_terminating(pvc: Pvc, replacement: ReplacementRecord | None) -> t.Iterator[Reason]:
+def check_pvc_not_terminating(pvc: Pvc, replacement: ReplacementRecord | None) -> Iterator[Reason]:
     """Yield a finding if the PVC is being deleted.
 
     :param replacement: the unfinished replacement, if any. The PVC that it deletes is reported separately.
@@ -114,7 +114,7 @@ def check_pvc_not_terminating(pvc: Pvc, replacement: ReplacementRecord | None) -
     yield build_pvc_finding(pvc, "claim_terminating", f"PVC {pvc.name} is being deleted. {consequence}")
 
 
-def check_pvc_is_bound(pvc: Pvc, cause: str = "it is not bound to a volume") -> t.Iterator[Reason]:
+def check_pvc_is_bound(pvc: Pvc, cause: str = "it is not bound to a volume") -> Iterator[Reason]:
     """Yield a finding if the PVC is Lost or not yet bound to a volume.
 
     :param cause: why the PVC is still pending, if the caller knows.
@@ -133,7 +133,7 @@ def is_permanent_provisioning_failure(reason: Reason) -> bool:
     return has_failed and not TRANSIENT_GRPC_ERROR.search(reason.message)
 
 
-def check_pvc_volume_unchanged(pvc: Pvc, annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
+def check_pvc_volume_unchanged(pvc: Pvc, annotations: Mapping[str, str]) -> Iterator[Reason]:
     """Yield a finding if the PVC's volume is not the one that a StatefulSet annotation lists for it."""
     recorded = _find_pvc_binding_in_annotation(pvc, annotations)
     if recorded is None or recorded.volume == pvc.volume:
@@ -156,7 +156,7 @@ def format_hint_to_accept_volumes(statefulset_name: str, namespace: str) -> str:
     )
 
 
-def check_pvc_not_recreated(pvc: Pvc, annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
+def check_pvc_not_recreated(pvc: Pvc, annotations: Mapping[str, str]) -> Iterator[Reason]:
     """Yield a finding if the PVC was recreated but is still bound to the same volume.
 
     This happens when a backup tool restores the Kubernetes API objects.
@@ -167,7 +167,7 @@ def check_pvc_not_recreated(pvc: Pvc, annotations: t.Mapping[str, str]) -> t.Ite
         yield build_pvc_finding(pvc, "claim_unknown", text)
 
 
-def check_pvc_annotation_is_valid(annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
+def check_pvc_annotation_is_valid(annotations: Mapping[str, str]) -> Iterator[Reason]:
     """Yield a finding if the StatefulSet annotation that lists the members' PVCs is invalid.
 
     Without that annotation, a PVC that was deleted and recreated cannot be detected.
@@ -180,9 +180,7 @@ def check_pvc_annotation_is_valid(annotations: t.Mapping[str, str]) -> t.Iterato
         )
 
 
-def check_pvcs_listed_in_annotation(
-    pvcs: t.Iterable[Pvc], annotations: t.Mapping[str, str]
-) -> t.Iterator[Reason]:
+def check_pvcs_listed_in_annotation(pvcs: Iterable[Pvc], annotations: Mapping[str, str]) -> Iterator[Reason]:
     """Yield a finding if a bound PVC is missing from the StatefulSet annotation that lists the PVCs.
 
     This happens if the StatefulSet was created without that annotation.
@@ -201,7 +199,7 @@ def check_pvcs_listed_in_annotation(
         yield Reason("claim_unknown", text)
 
 
-def _find_pvc_binding_in_annotation(pvc: Pvc, annotations: t.Mapping[str, str]) -> PvcBinding | None:
+def _find_pvc_binding_in_annotation(pvc: Pvc, annotations: Mapping[str, str]) -> PvcBinding | None:
     """Return the UID and volume that the StatefulSet's annotation lists for this PVC.
 
     Return None if the PVC is not listed or is unbound, or if its member is being replaced.
@@ -212,7 +210,7 @@ def _find_pvc_binding_in_annotation(pvc: Pvc, annotations: t.Mapping[str, str]) 
     return (parse_pvc_bindings_annotation(annotations) or {}).get(pvc.name)
 
 
-def collect_pvc_bindings(pvcs: t.Iterable[Pvc]) -> dict[str, PvcBinding]:
+def collect_pvc_bindings(pvcs: Iterable[Pvc]) -> dict[str, PvcBinding]:
     """Return the UID and volume of each PVC that is bound and not terminating, by PVC name."""
     return {
         pvc.name: PvcBinding(pvc.uid, pvc.volume)
@@ -221,7 +219,7 @@ def collect_pvc_bindings(pvcs: t.Iterable[Pvc]) -> dict[str, PvcBinding]:
     }
 
 
-def check_pvc_resize_finished(pvc: Pvc) -> t.Iterator[Reason]:
+def check_pvc_resize_finished(pvc: Pvc) -> Iterator[Reason]:
     """Yield a finding if a resize of the PVC is pending or has failed."""
     conditions = {}
     for condition, message in sorted(pvc.conditions.items()):
@@ -288,7 +286,7 @@ def _is_smaller_than_requested(pvc: Pvc) -> bool:
     return not pvc.capacity or parse_quantity(pvc.capacity) < parse_quantity(pvc.requested_size)
 
 
-def check_free_space(pvc: Pvc, now: float, min_free_percent: int) -> t.Iterator[Reason]:
+def check_free_space(pvc: Pvc, now: float, min_free_percent: int) -> Iterator[Reason]:
     """Yield a finding if the volume has too little free space, or if its free space is unknown.
 
     :param now: time of the observation, in Unix seconds.
@@ -315,7 +313,7 @@ def check_free_space(pvc: Pvc, now: float, min_free_percent: int) -> t.Iterator[
         yield build_pvc_finding(pvc, "volume_full", text)
 
 
-def check_space_measurable(pvc: Pvc) -> t.Iterator[Reason]:
+def check_space_measurable(pvc: Pvc) -> Iterator[Reason]:
     """Yield a warning if the volume's free space cannot be measured at all. This is not a health problem."""
     if isinstance(pvc.usage, Reason) and pvc.usage.code in (
         HOST_PATH_HAS_NO_STATS.code,
@@ -370,7 +368,7 @@ def _format_percent(part: int, total: int) -> str:
 # controller recreates a deleted PVC with an empty volume, and nothing on the new PVC shows that.
 
 
-def parse_pvc_bindings_annotation(annotations: t.Mapping[str, str]) -> dict[str, PvcBinding] | None:
+def parse_pvc_bindings_annotation(annotations: Mapping[str, str]) -> dict[str, PvcBinding] | None:
     """Parse the StatefulSet annotation that lists the UID and volume of each member's PVC.
 
     Return the entries by PVC name, or None if the annotation is invalid.
@@ -379,7 +377,7 @@ def parse_pvc_bindings_annotation(annotations: t.Mapping[str, str]) -> dict[str,
 
 
 def build_pvc_bindings_annotation(
-    annotations: t.Mapping[str, str], bindings: t.Mapping[str, PvcBinding]
+    annotations: Mapping[str, str], bindings: Mapping[str, PvcBinding]
 ) -> dict[str, str]:
     """Return the annotation that lists each PVC's UID and volume, updated with ``bindings``.
 

@@ -7,14 +7,14 @@ Kubernetes keeps a PVC in Terminating for every scheduled pod that names it, eve
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable
 
 from ..base.aliases import Object
 from .model import Reason
 from .names import KEY_PREFIX
 
 
-def find_holders(pods: t.Iterable[Object]) -> dict[str, tuple[str, ...]]:
+def find_holders(pods: Iterable[Object]) -> dict[str, tuple[str, ...]]:
     """Return pod names by PVC name, without the PVC's own server and the playbooks' helper pods."""
     holders: dict[str, tuple[str, ...]] = {}
     for pod in pods:
@@ -30,13 +30,13 @@ def find_holders(pods: t.Iterable[Object]) -> dict[str, tuple[str, ...]]:
     return holders
 
 
-def check_deletable(pods: t.Iterable[Object], pvc_names: t.Iterable[str]) -> list[Reason]:
+def check_deletable(pods: Iterable[Object], pvc_names: Iterable[str]) -> list[Reason]:
     """Return a problem for each of these PVCs that another pod holds."""
     holders = find_holders(pods)
     return [explain_holders(name, holders[name]) for name in pvc_names if name in holders]
 
 
-def explain_holders(pvc_name: str, pod_names: t.Iterable[str], ordinal: int | None = None) -> Reason:
+def explain_holders(pvc_name: str, pod_names: Iterable[str], ordinal: int | None = None) -> Reason:
     """Return the problem of a PVC that these pods hold."""
     text = f"Cannot replace PVC {pvc_name}, because Kubernetes keeps it for pod {', '.join(pod_names)}."
     return Reason("claim_mounted", text, ordinal)

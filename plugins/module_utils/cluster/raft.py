@@ -5,13 +5,14 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
 from ..server.metrics import RaftGroupView, has_majority, has_quorum
 from .model import GroupHealth, Health, Observation, Reason
 
-GroupViewsById = t.Mapping[int, RaftGroupView]  # a member's expected raft id -> the status that it reports
-OrdinalsById = t.Mapping[int, int]  # raft id -> ordinal
+GroupViewsById = Mapping[int, RaftGroupView]  # a member's expected raft id -> the status that it reports
+OrdinalsById = Mapping[int, int]  # raft id -> ordinal
 
 
 @dataclass(frozen=True)
@@ -45,7 +46,7 @@ def format_raft_member(raft_id: int, ordinals: OrdinalsById) -> str:
     return f"member {ordinals[raft_id]} (raft id {raft_id})" if raft_id in ordinals else f"raft id {raft_id}"
 
 
-def _format_members(raft_ids: t.Iterable[int], ordinals: OrdinalsById) -> str:
+def _format_members(raft_ids: Iterable[int], ordinals: OrdinalsById) -> str:
     return " and ".join(format_raft_member(raft_id, ordinals) for raft_id in raft_ids)
 
 
@@ -211,7 +212,7 @@ def _may_quorum_ack_be_frozen(leader_view: RaftGroupView, views: GroupViewsById,
 
 def _check_split_brain(
     group: str, views: GroupViewsById, leaders: list[int], ordinals: OrdinalsById
-) -> t.Iterator[Reason]:
+) -> Iterator[Reason]:
     if len(leaders) > 1:
         details = ", ".join(
             f"{format_raft_member(raft_id, ordinals)} in term {views[raft_id].term}" for raft_id in leaders
@@ -238,7 +239,7 @@ def _check_split_brain(
 
 def _check_raft_ids_and_empty_logs(
     group: str, views: GroupViewsById, ordinals: OrdinalsById
-) -> t.Iterator[Reason]:
+) -> Iterator[Reason]:
     for reported_id in sorted({view.id for view in views.values() if view.id is not None}):
         reporters = sorted(raft_id for raft_id, view in views.items() if view.id == reported_id)
         if len(reporters) > 1:
@@ -266,7 +267,7 @@ def _check_raft_ids_and_empty_logs(
 
 def _check_voters(
     group: str, leader_view: RaftGroupView, expected_ids: set[int], ordinals: OrdinalsById
-) -> t.Iterator[Reason]:
+) -> Iterator[Reason]:
     if len(leader_view.voters) != 1:
         text = (
             f"The membership of raft group {group} is changing: the leader still reports"
@@ -293,7 +294,7 @@ def _check_agreement_with_leader(
     leader_id: int,
     leader_view: RaftGroupView,
     ordinals: OrdinalsById,
-) -> t.Iterator[Reason]:
+) -> Iterator[Reason]:
     subject = f"In raft group {group}, {format_raft_member(raft_id, ordinals)}"
     if view.state == "Learner" or view.state is None:
         state = view.state or "unknown"
@@ -324,7 +325,7 @@ def _check_lag(
     leader_view: RaftGroupView,
     limits: HealthLimits,
     ordinals: OrdinalsById,
-) -> t.Iterator[Reason]:
+) -> Iterator[Reason]:
     lag = compute_lag(view, leader_view)
     if lag is None:
         text = f"In raft group {group}, the lag of {format_raft_member(raft_id, ordinals)} is unknown."

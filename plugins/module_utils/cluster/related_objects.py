@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
+from collections.abc import Collection, Iterable, Mapping
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import replace
 from functools import partial
@@ -119,7 +120,7 @@ class RelatedObjectReader:
         self.events = start_list_request("Event", field_selector="type=Warning")
 
     def build_observation_fields(
-        self, object_names: t.Collection[str], statefulset: Object | None
+        self, object_names: Collection[str], statefulset: Object | None
     ) -> dict[str, t.Any]:
         """Return the Observation's fields for PodDisruptionBudgets, endpoints and events.
 
@@ -155,7 +156,7 @@ class NodeReader:
         pool: ThreadPoolExecutor,
         kube: Kube,
         namespace: str,
-        node_names: t.Collection[str],
+        node_names: Collection[str],
         read_usage: bool,
     ) -> None:
         def read_volume_usage(node: str) -> dict[str, VolumeUsage]:
@@ -182,7 +183,7 @@ class NodeReader:
                 nodes[name] = cluster_views.parse_node(name, node)
         return nodes, tuple(errors)
 
-    def find_scheduling_obstacles(self, pods: t.Mapping[int, Object]) -> dict[int, str]:
+    def find_scheduling_obstacles(self, pods: Mapping[int, Object]) -> dict[int, str]:
         """Return why a member's node would reject its pod now, by ordinal. Unreadable nodes are skipped."""
         obstacles = {}
         for ordinal, pod in pods.items():
@@ -205,7 +206,7 @@ class NodeReader:
         return {name: future.result() for name, future in self._usage_futures.items()}
 
 
-def read_node_statistics(kube: Kube, nodes: t.Iterable[str]) -> list[Object]:
+def read_node_statistics(kube: Kube, nodes: Iterable[str]) -> list[Object]:
     """Return the statistics of those kubelets that answer. The permission to read them is optional."""
     read = partial(call_or_return_failure, Reason, kube.read_kubelet_stats)
     with ThreadPoolExecutor(MAX_POOL_CONNECTIONS) as pool:

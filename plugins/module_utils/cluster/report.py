@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Collection, Iterable, Sequence
 
 from ..base.redact import sanitize_line
 from ..server.content import RecordComparison
@@ -68,7 +69,7 @@ class BrokerView(t.NamedTuple):
     pod_name: str
     pod: Pod | None
     is_serving: bool
-    lines: t.Sequence[str] = ()  # what clients get
+    lines: Sequence[str] = ()  # what clients get
 
 
 def build_status_screen(
@@ -155,7 +156,7 @@ def _format_server_table(observation: Observation, health: Health, broker: Broke
     return align_columns(rows)
 
 
-def align_columns(rows: t.Sequence[t.Sequence[str]]) -> list[str]:
+def align_columns(rows: Sequence[Sequence[str]]) -> list[str]:
     """Return one line per row, with every column padded to its widest cell."""
     sanitized_rows = [list(map(sanitize_line, row)) for row in rows]
     widths = [max(map(len, column)) for column in zip(*sanitized_rows)]
@@ -166,9 +167,7 @@ def align_columns(rows: t.Sequence[t.Sequence[str]]) -> list[str]:
     return lines
 
 
-def _format_record_difference(
-    member: Member, observation: Observation, lags: t.Collection[int | None]
-) -> str:
+def _format_record_difference(member: Member, observation: Observation, lags: Collection[int | None]) -> str:
     """Return the CONTENT cell of the member table, which shows how the member's records differ.
 
     Examples are ``same``, ``-2,776`` (missing), ``+3`` (extra), ``~1`` (stale) and ``?`` (unknown). If no
@@ -351,7 +350,7 @@ def _format_raft_role(member: Member, health: Health) -> str:
     return f", {role}, term {terms}"
 
 
-def _format_distinct_values(values: t.Iterable[int | None]) -> str:
+def _format_distinct_values(values: Iterable[int | None]) -> str:
     distinct = sorted({-1 if value is None else value for value in values})
     texts = ["?" if value < 0 else str(value) for value in distinct]
     return "/".join(texts) or "-"

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 
 from ..base.aliases import Object
 from ..k8s.selectors import matches_selector
@@ -53,7 +53,7 @@ def is_volume_attached(volume: Object | None, node: Object) -> bool:
     return csi is not None and f"kubernetes.io/csi/{csi['driver']}^{csi['volumeHandle']}" in attached
 
 
-def has_node_in_service(volume: Object, nodes: t.Iterable[Object]) -> bool:
+def has_node_in_service(volume: Object, nodes: Iterable[Object]) -> bool:
     """Return whether any node that can mount the PersistentVolume is not known to be powered off."""
     return any(can_mount_volume(node, volume) and not is_out_of_service(node) for node in nodes)
 
@@ -69,7 +69,7 @@ def _tolerates_taint(toleration: Object, taint: Object) -> bool:
 
 
 def list_schedulable_nodes(
-    pod: Object, volume: Object | None, nodes: t.Iterable[Object], peer_nodes: t.Sequence[str]
+    pod: Object, volume: Object | None, nodes: Iterable[Object], peer_nodes: Sequence[str]
 ) -> list[str]:
     """Return the names of the nodes that could run this pod with its PersistentVolume.
 
@@ -122,7 +122,7 @@ def _get_labels(obj: Object) -> dict[str, str]:
 
 
 def _find_nodes_barred_by_spread_rules(
-    pod: Object, nodes: t.Sequence[Object], peer_nodes: t.Sequence[str]
+    pod: Object, nodes: Sequence[Object], peer_nodes: Sequence[str]
 ) -> set[str]:
     """Return the nodes that the pod's required anti-affinity or hard topology spread constraints exclude."""
     spec = pod["spec"]
@@ -195,7 +195,7 @@ def _matches_name(term: Object, node: Object) -> bool:
     return matches_selector({"matchExpressions": term.get("matchFields") or []}, fields)
 
 
-def _matches_selector_term(term: Object, labels: t.Mapping[str, str]) -> bool:
+def _matches_selector_term(term: Object, labels: Mapping[str, str]) -> bool:
     expressions = [
         expression
         for expression in term.get("matchExpressions") or ()

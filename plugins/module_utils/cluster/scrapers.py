@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Sequence
 
 from ..base.aliases import Object
 from ..k8s.api_server_peers import OPENSHIFT_API_GROUP
@@ -12,7 +12,7 @@ from ..k8s.client import Kube
 from .names import DEFAULT_SCRAPER_PEER, OPENSHIFT_SCRAPER_PEER
 
 
-def choose_scrapers(kube: Kube, configured: t.Sequence[Object]) -> list[Object]:
+def choose_scrapers(kube: Kube, configured: Sequence[Object]) -> list[Object]:
     """Return the configured peers, or else the Prometheus pods in the platform's usual namespaces."""
     if configured:
         return list(configured)

@@ -10,6 +10,7 @@ still leads, and the followers truncate their copies to match.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Collection, Container, Iterable, Mapping, Sequence
 
 from ..base.aliases import Object
 from ..server.shards import KEYED_TOPICS, OffsetRange, Shard, format_topics
@@ -23,11 +24,9 @@ MAX_TOPICS_RETURNED = 100  # a plan is stored in a receipt, which has to fit int
 class ShardPlacement(t.NamedTuple):
     """A cluster's message shards, with the offsets that each member reported for its copies of them."""
 
-    shards: t.Sequence[Shard]
-    offsets: t.Mapping[
-        tuple[int, Shard], OffsetRange
-    ] = {}  # by node id and shard; an absent entry is unknown
-    unread: t.Container[tuple[int, Shard]] = ()  # the followers' copies that could not be read
+    shards: Sequence[Shard]
+    offsets: Mapping[tuple[int, Shard], OffsetRange] = {}  # by node id and shard; an absent entry is unknown
+    unread: Container[tuple[int, Shard]] = ()  # the followers' copies that could not be read
 
     def find_nodes_with_up_to_date_copy(self, shard: Shard) -> frozenset[int]:
         """Return the ids of the nodes that have an up-to-date copy of the shard.
@@ -78,7 +77,7 @@ class MessageLoss(t.NamedTuple):
 
 
 def rank_members_for_listing_shards(
-    observation: Observation, group: str, excluded: t.Container[int] = ()
+    observation: Observation, group: str, excluded: Container[int] = ()
 ) -> list[Member]:
     """Return the members that can be trusted to list all message shards, with the raft leader first.
 
@@ -110,7 +109,7 @@ def rank_members_for_listing_shards(
 
 
 def predict_message_loss_on_replacement(
-    placement: ShardPlacement | None, nodes: t.Mapping[int, int], hands_over: bool
+    placement: ShardPlacement | None, nodes: Mapping[int, int], hands_over: bool
 ) -> MessageLoss:
     """Return which topics would lose messages if these members restarted without their message shards.
 
@@ -132,7 +131,7 @@ def predict_message_loss_on_replacement(
 
 
 def predict_message_loss_on_removal(
-    placement: ShardPlacement | None, nodes: t.Mapping[int, int]
+    placement: ShardPlacement | None, nodes: Mapping[int, int]
 ) -> MessageLoss:
     """Return which topics would lose messages if these members were removed permanently, one at a time.
 
@@ -163,7 +162,7 @@ def predict_message_loss_on_removal(
 
 
 def _build_message_loss(
-    placement: ShardPlacement, nodes: t.Mapping[int, int], only_copy: list[Shard], truncated: list[Shard]
+    placement: ShardPlacement, nodes: Mapping[int, int], only_copy: list[Shard], truncated: list[Shard]
 ) -> MessageLoss:
     affected = {node for shard in only_copy for node in placement.find_nodes_with_readable_copy(shard)}
     affected |= {shard.leader for shard in truncated}
@@ -172,7 +171,7 @@ def _build_message_loss(
     )
 
 
-def _list_topics(shards: t.Iterable[Shard]) -> tuple[str, ...]:
+def _list_topics(shards: Iterable[Shard]) -> tuple[str, ...]:
     return tuple(sorted({shard.topic for shard in shards}))
 
 
@@ -193,7 +192,7 @@ def find_shards_needing_new_leader(placement: ShardPlacement, node: int) -> list
     return pending
 
 
-def format_pod_names(name: str, ordinals: t.Iterable[int]) -> str:
+def format_pod_names(name: str, ordinals: Iterable[int]) -> str:
     """Return the pod names separated by commas, as the variable ``pc_discard_messages`` expects them."""
     return ",".join(f"{name}-{ordinal}" for ordinal in ordinals)
 
@@ -225,12 +224,12 @@ def format_message_loss_lines(loss: MessageLoss, name: str) -> list[str]:
     return [f"messages will be discarded: {describe_message_loss(loss, name)}"] if loss else []
 
 
-def _format_topic_count(topics: t.Sequence[str]) -> str:
+def _format_topic_count(topics: Sequence[str]) -> str:
     return f"{len(topics)} topic{'' if len(topics) == 1 else 's'} ({format_topics(topics)})"
 
 
 def check_message_loss_confirmed(
-    loss: MessageLoss, name: str, confirmed: t.Collection[int], action: str, remark: str = ""
+    loss: MessageLoss, name: str, confirmed: Collection[int], action: str, remark: str = ""
 ) -> list[Reason]:
     """Check that the user has accepted the loss of these messages with ``pc_discard_messages``.
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Container, Mapping
 from concurrent.futures import ThreadPoolExecutor
 
 from ..base.errors import Forbidden, Unreachable
@@ -27,7 +28,7 @@ _ShardCopy: t.TypeAlias = tuple[int, Shard]  # node id and shard
 
 
 def read_shard_placement(
-    observer: Observer, observation: Observation, distrusted: t.Container[int] = ()
+    observer: Observer, observation: Observation, distrusted: Container[int] = ()
 ) -> ShardPlacement | None:
     """Ask a member for the list of message shards and the nodes that store them. Offsets are not read.
 
@@ -48,8 +49,8 @@ def read_shard_placement(
 def read_shards_with_offsets(
     observer: Observer,
     observation: Observation,
-    nodes: t.Container[int],
-    distrusted: t.Container[int] = (),
+    nodes: Container[int],
+    distrusted: Container[int] = (),
     limit: int | None = None,
 ) -> ShardPlacement | None:
     """List all message shards, and read the offsets of the shards that are led by one of ``nodes``.
@@ -94,7 +95,7 @@ def read_shards_with_offsets(
 
 
 def _find_pods(
-    observer: Observer, observation: Observation, distrusted: t.Container[int], followers: t.Container[int]
+    observer: Observer, observation: Observation, distrusted: Container[int], followers: Container[int]
 ) -> dict[int, str]:
     """Return the pod of each member and of a managed broker that follows; empty if it cannot be asked."""
     pods = {
@@ -111,7 +112,7 @@ def _find_pods(
 
 
 def _read_shard_replica_offsets(
-    observer: Observer, pods: t.Mapping[int, str], copies: list[_ShardCopy]
+    observer: Observer, pods: Mapping[int, str], copies: list[_ShardCopy]
 ) -> dict[_ShardCopy, OffsetRange]:
     """Read the offsets of each shard copy from the pod that stores it.
 

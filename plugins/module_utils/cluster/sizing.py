@@ -11,6 +11,7 @@ from __future__ import annotations
 import json
 import math
 import typing as t
+from collections.abc import Iterable
 
 from ..base.aliases import Object
 from ..base.errors import BadInput
@@ -188,7 +189,7 @@ def check_members(profile: Profile, statefulset: Object, used_bytes: int = 0) ->
     ]
 
 
-def format_warnings(warnings: t.Iterable[Reason]) -> list[str]:
+def format_warnings(warnings: Iterable[Reason]) -> list[str]:
     """Return the warnings as the lines that a plan shows."""
     return [f"{each.code}: {each.message} {each.format_hint()}" for each in warnings]
 

@@ -11,6 +11,7 @@ import hashlib
 import json
 import re
 import typing as t
+from collections.abc import Collection, Iterable, Mapping
 from datetime import datetime
 
 from ..base.aliases import Object
@@ -36,7 +37,7 @@ from .names import (
 _VOLUME_STATS_FIELDS = ("capacityBytes", "availableBytes", "inodes", "inodesFree")
 
 
-def parse_volume_stats(summary: t.Mapping[str, t.Any], namespace: str) -> dict[str, VolumeUsage]:
+def parse_volume_stats(summary: Mapping[str, t.Any], namespace: str) -> dict[str, VolumeUsage]:
     """Return the usage by PVC name from a kubelet's ``/stats/summary``, skipping incomplete entries."""
     usage_by_pvc: dict[str, VolumeUsage] = {}
     for pod in _as_dict_list(summary.get("pods")):
@@ -58,7 +59,7 @@ def parse_volume_stats(summary: t.Mapping[str, t.Any], namespace: str) -> dict[s
     return usage_by_pvc
 
 
-def parse_memory_stats(summary: t.Mapping[str, t.Any], namespace: str) -> dict[tuple[str, str], int]:
+def parse_memory_stats(summary: Mapping[str, t.Any], namespace: str) -> dict[tuple[str, str], int]:
     """Return the resident bytes by pod and container name from a kubelet's ``/stats/summary``.
 
     The working set is not used, because it includes cached files, which the kernel drops at the limit.
@@ -262,7 +263,7 @@ def _compute_seconds_to_ready(container: Object, status: Object, ready_condition
 
 
 def _compute_seconds_between_conditions(
-    conditions: t.Mapping[str, Object], first_type: str, second_type: str
+    conditions: Mapping[str, Object], first_type: str, second_type: str
 ) -> int | None:
     """Return the seconds between two pod conditions becoming true; None unless both are true."""
     timestamps = []
@@ -286,7 +287,7 @@ def _compute_startup_grace_seconds(container: Object, status: Object) -> int:
 
 
 # node name -> usage by PVC name, or the Reason why the node's statistics could not be read
-VolumeUsageByNode: t.TypeAlias = t.Mapping[str, t.Mapping[str, VolumeUsage] | Reason]
+VolumeUsageByNode: t.TypeAlias = Mapping[str, Mapping[str, VolumeUsage] | Reason]
 
 
 def parse_pvc(
@@ -365,13 +366,13 @@ def _is_mounted_read_only(pod_spec: Object, volume: Object) -> bool:
     return bool(mounts) and all(mount.get("readOnly") for mount in mounts)
 
 
-def list_other_pods_writing_to_pvc(mounts: t.Iterable[PvcMount], ordinal: int) -> tuple[str, ...]:
+def list_other_pods_writing_to_pvc(mounts: Iterable[PvcMount], ordinal: int) -> tuple[str, ...]:
     """Return the names of the pods, other than the member's own, that can write to a member's PVC."""
     return tuple(mount.pod for mount in mounts if mount.ordinal != ordinal and not mount.read_only)
 
 
 def find_pvc_usage(
-    pvc_name: str, mounts: t.Iterable[PvcMount], usage_by_node: VolumeUsageByNode
+    pvc_name: str, mounts: Iterable[PvcMount], usage_by_node: VolumeUsageByNode
 ) -> VolumeUsage | Reason | None:
     """Return a PVC's disk usage, as reported by a node that mounts the PVC.
 
@@ -409,7 +410,7 @@ def parse_node(name: str, node: Object | None) -> Node:
     )
 
 
-def parse_matching_pdbs(pdbs: list[Object], labels: t.Mapping[str, str]) -> tuple[DisruptionBudget, ...]:
+def parse_matching_pdbs(pdbs: list[Object], labels: Mapping[str, str]) -> tuple[DisruptionBudget, ...]:
     """Return the views of the PodDisruptionBudgets whose selector matches these pod labels."""
     matching = [pdb for pdb in pdbs if matches_selector(pdb["spec"].get("selector"), labels)]
     return tuple(
@@ -455,9 +456,7 @@ def parse_endpoint_slices(slices: list[Object], ready: bool) -> dict[str, frozen
     return {service: frozenset(uids) for service, uids in uids_by_service.items()}
 
 
-def parse_recent_events(
-    events: list[Object], object_names: t.Collection[str], now: float
-) -> tuple[Event, ...]:
+def parse_recent_events(events: list[Object], object_names: Collection[str], now: float) -> tuple[Event, ...]:
     """Return the events of the last ``RECENT_EVENT_SECONDS`` about the named objects, oldest first."""
     recent = []
     for event in events:

@@ -10,6 +10,7 @@ run has left never applies to a recreated PVC.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping
 
 from ..agent.rules.volume_guard import EMPTY_VOLUME_EXIT_CODE, MEMBER_PERMIT_FILE
 from ..base.aliases import Object
@@ -34,12 +35,12 @@ def add_permit_volume(spec: Object, container: Object) -> None:
     container["volumeMounts"] = [*container.get("volumeMounts", ()), mount]
 
 
-def has_permit_volume(container: t.Mapping[str, t.Any]) -> bool:
+def has_permit_volume(container: Mapping[str, t.Any]) -> bool:
     """Return whether a container mounts a member's permit. The broker's permit is in its ConfigMap."""
     return any(each["name"] == _VOLUME for each in container.get("volumeMounts") or ())
 
 
-def is_guarded(container: t.Mapping[str, t.Any]) -> bool:
+def is_guarded(container: Mapping[str, t.Any]) -> bool:
     """Return whether a container runs the members' guard."""
     return has_permit_volume(container) and VOLUME_GUARD in list_duties(container)
 

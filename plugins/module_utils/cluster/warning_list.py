@@ -4,12 +4,12 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Sequence
 
 from ..base.aliases import ReadOnlyDict
 
 
-def merge_by_code(warnings: t.Sequence[ReadOnlyDict]) -> list[ReadOnlyDict]:
+def merge_by_code(warnings: Sequence[ReadOnlyDict]) -> list[ReadOnlyDict]:
     """Return the warnings, with only one for each reason code that applies to several members."""
     members_by_code: dict[object, dict[int, None]] = {}
     for warning in warnings:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Container, Mapping
 
 from ..base.aliases import Object
 from ..base.reasons import get_rule
@@ -17,7 +18,7 @@ from ..server.content import RecordComparison, RecordDigest
 from ..server.metrics import RaftGroupView
 from ..server.profiles import SNAPSHOT_EMPTY, RaftSnapshotBehavior
 
-LogIndexByGroup = t.Mapping[str, int]  # group -> log index
+LogIndexByGroup = Mapping[str, int]  # group -> log index
 
 
 def list_backup_blockers(health: Health) -> tuple[Reason, ...]:
@@ -47,7 +48,7 @@ def choose_voter_to_copy(
     health: Health,
     limits: HealthLimits,
     requested_ordinal: int | None = None,
-    last_resorts: t.Container[int] = (),
+    last_resorts: Container[int] = (),
 ) -> Member | Reason:
     """Return the member whose volume should be copied, or the reason why no member qualifies.
 
@@ -154,7 +155,7 @@ def find_members_missing_records(
 
 
 def _rank_source_members(
-    observation: Observation, health: Health, limits: HealthLimits, incomplete: t.Container[int | None]
+    observation: Observation, health: Health, limits: HealthLimits, incomplete: Container[int | None]
 ) -> list[Member]:
     """Return the members that can be copied, best first."""
     leaders = [group.leader for group in health.groups]
@@ -293,9 +294,9 @@ def _list_voter_sets(view: RaftGroupView) -> list[list[int]]:
 
 
 def find_raft_problems_in_copy(
-    copy_views: t.Mapping[str, RaftGroupView],
-    commit_indexes: t.Mapping[str, int],
-    groups: t.Mapping[str, t.Any],
+    copy_views: Mapping[str, RaftGroupView],
+    commit_indexes: Mapping[str, int],
+    groups: Mapping[str, t.Any],
 ) -> tuple[Reason, ...]:
     """Compare the raft state of a volume copy with the cluster's, and return the problems found.
 
@@ -321,7 +322,7 @@ def find_raft_problems_in_copy(
 
 
 def find_logs_older_than_records(
-    copy_views: t.Mapping[str, RaftGroupView], snapshots: RaftSnapshotBehavior
+    copy_views: Mapping[str, RaftGroupView], snapshots: RaftSnapshotBehavior
 ) -> tuple[Reason, ...]:
     """Return a problem for each raft group whose log in the volume copy is older than its stored records.
 
@@ -342,7 +343,7 @@ def find_logs_older_than_records(
 
 
 def _list_raft_group_problems(
-    view: RaftGroupView, last_log_index: int, required_index: int, cluster_group: t.Mapping[str, t.Any]
+    view: RaftGroupView, last_log_index: int, required_index: int, cluster_group: Mapping[str, t.Any]
 ) -> list[str]:
     """Return a short description of each problem that a volume copy has in one raft group."""
     problems = []
@@ -364,7 +365,7 @@ def _list_raft_group_problems(
     return problems
 
 
-def summarize_raft_state_of_copy(copy_views: t.Mapping[str, RaftGroupView]) -> dict[str, OpenedGroup]:
+def summarize_raft_state_of_copy(copy_views: Mapping[str, RaftGroupView]) -> dict[str, OpenedGroup]:
     """Return the raft state of a verified copy, for the backup manifest."""
     return {
         name: OpenedGroup(

@@ -14,6 +14,7 @@ from __future__ import annotations
 import copy
 import ipaddress
 import typing as t
+from collections.abc import Mapping, Sequence
 
 from ..base.aliases import Object
 from ..cluster.names import COPY_OF_LABEL, MEMBER_CONTAINER, get_network_policy_name_for_copies
@@ -67,7 +68,7 @@ def build_placeholder_volumes(statefulset: Object, data_template_name: str) -> l
 
 
 def build_network_policy_spec(
-    pod_labels: t.Mapping[str, str], peer_copies: t.Sequence[Object], api_server_peers: t.Sequence[Object]
+    pod_labels: Mapping[str, str], peer_copies: Sequence[Object], api_server_peers: Sequence[Object]
 ) -> Object:
     """Return a NetworkPolicy spec that blocks egress and allows ingress only from the API server.
 
@@ -87,7 +88,7 @@ def build_network_policy_spec(
     return spec
 
 
-def build_network_policy(namespace: str, name: str, api_server_peers: t.Sequence[Object]) -> Object:
+def build_network_policy(namespace: str, name: str, api_server_peers: Sequence[Object]) -> Object:
     """Return the NetworkPolicy that isolates all pods that run on copies of one cluster's volumes.
 
     The policy is never deleted, because a pod may outlive the run that started it.
@@ -111,7 +112,7 @@ def parse_ip_address(host: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address
         return None
 
 
-def explain_why_isolation_would_fail(groups: t.Mapping[str, t.Mapping[str, t.Any]]) -> str:
+def explain_why_isolation_would_fail(groups: Mapping[str, Mapping[str, t.Any]]) -> str:
     """Return why a test server on a volume copy cannot be isolated, or an empty string if it can.
 
     Isolation relies on disabling DNS in the test server's pod. That has no effect if raft knows a member by

@@ -9,6 +9,7 @@ import contextlib
 import re
 import time
 import typing as t
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from ..base.aliases import Object
@@ -100,7 +101,7 @@ class JobRunner:
 
     kube: Kube
     mover: DataMoverConfig
-    log: t.Callable[[str], None]
+    log: Callable[[str], None]
     waiter: Waiter
     # If True, reuse an equivalent Job that a killed run left, and replace a different Job of the same name.
     adopt_existing_job: bool = False
@@ -109,8 +110,8 @@ class JobRunner:
     def run(
         self,
         task: DataMoverTask,
-        format_progress: t.Callable[[str], str] = lambda log: "",
-        use_pod: t.Callable[[str], None] = lambda pod_name: None,
+        format_progress: Callable[[str], str] = lambda log: "",
+        use_pod: Callable[[str], None] = lambda pod_name: None,
     ) -> JobResult:
         """Run a task and return its result, whether it succeeded or failed.
 
@@ -142,8 +143,8 @@ class JobRunner:
     def run_or_raise(
         self,
         task: DataMoverTask,
-        format_progress: t.Callable[[str], str] = lambda log: "",
-        use_pod: t.Callable[[str], None] = lambda pod_name: None,
+        format_progress: Callable[[str], str] = lambda log: "",
+        use_pod: Callable[[str], None] = lambda pod_name: None,
     ) -> JobResult:
         """Run a task and return its result, requiring exit code 0 of each step that is not optional.
 
@@ -165,7 +166,7 @@ class JobRunner:
         return result
 
     def run_steps_or_raise(
-        self, tasks: t.Sequence[DataMoverTask], format_progress: t.Callable[[str], str] = lambda log: ""
+        self, tasks: Sequence[DataMoverTask], format_progress: Callable[[str], str] = lambda log: ""
     ) -> list[str]:
         """Run tasks in order in one pod, so that their volumes are attached and mounted only once.
 
@@ -190,7 +191,7 @@ class JobRunner:
     @contextlib.contextmanager
     def run_in_background(
         self, task: DataMoverTask, ready_line: str, timeout_seconds: float
-    ) -> t.Iterator[str]:
+    ) -> Iterator[str]:
         """Start a task, and yield its pod's name once it logs ``ready_line``. It ends with the context.
 
         :raises PcError: the Job cannot be created, has ended, or does not log the line in time.
@@ -291,7 +292,7 @@ class JobRunner:
         return ObjectList(owned_pods, labelled_pods.resource_version)
 
     @wait_scope()
-    def _wait_for_job_end(self, task: DataMoverTask, format_progress: t.Callable[[str], str]) -> JobStatus:
+    def _wait_for_job_end(self, task: DataMoverTask, format_progress: Callable[[str], str]) -> JobStatus:
         """Follow the Job until it ends or an optional step stalls, and return its final status."""
         last_progress_at = probed_at = time.monotonic()
         last_logged_key = ""
@@ -563,7 +564,7 @@ def _is_owned_by_job(pod: Object, job_name: str, uid: str) -> bool:
     return False
 
 
-def find_keys_with_trailing_newline(secret_data: t.Mapping[str, str]) -> list[str]:
+def find_keys_with_trailing_newline(secret_data: Mapping[str, str]) -> list[str]:
     """Return the Secret keys whose value ends with a newline, as ``echo VALUE | base64`` produces.
 
     A key that is used as a file, because another value is its path, may end with a newline.

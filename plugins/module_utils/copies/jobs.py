@@ -11,6 +11,7 @@ from __future__ import annotations
 import math
 import re
 import typing as t
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ..base.aliases import Object
@@ -54,10 +55,10 @@ class DataMoverConfig:
     """The settings that all data mover Jobs (restic and rclone) of one operation share."""
 
     namespace: str
-    labels: t.Mapping[str, str]
+    labels: Mapping[str, str]
     security_context: Object  # for the Job's pods, which read and write files that the members own
-    images: t.Mapping[str, str]  # program -> image
-    resources: t.Mapping[str, t.Any] = field(default_factory=dict)
+    images: Mapping[str, str]  # program -> image
+    resources: Mapping[str, t.Any] = field(default_factory=dict)
     repository: str = ""  # a restic repository URL, or pvc:CLAIM[/folder]
     secret_name: str = ""  # the Secret with the repository password and the access keys
     ca_certificate: str = ""  # verifies the repository's server, instead of the image's own CA bundle
@@ -90,7 +91,7 @@ class DataMoverTask(t.NamedTuple):
     node: str = ""  # a PVC that is in use can only be mounted on its member's node
     # The ConfigMap's files, relative to CONFIGMAP_MOUNT. A slash in a path is a dot in the key.
     configmap_paths: tuple[str, ...] = MANIFEST_FILES
-    affinity: t.Mapping[str, t.Any] | None = None  # determines where the volume is provisioned
+    affinity: Mapping[str, t.Any] | None = None  # determines where the volume is provisioned
     needs_repository: bool = False  # if the repository is a PVC, it is mounted at REPOSITORY_MOUNT
     source_pvc: str = ""  # mounted read-only at SOURCE_MOUNT
     extra_volumes: tuple[Object, ...] = ()
@@ -120,7 +121,7 @@ class DataMoverTask(t.NamedTuple):
         return self.program + self.name_suffix
 
 
-def combine_steps(tasks: t.Sequence[DataMoverTask]) -> DataMoverTask:
+def combine_steps(tasks: Sequence[DataMoverTask]) -> DataMoverTask:
     """Return a task whose pod runs these tasks in order. The first one names and places the pod.
 
     Each restic gets an empty cache, so that it reads from the repository what an earlier step has stored.
@@ -462,7 +463,7 @@ def limit_wait_for_lock(task: DataMoverTask, seconds: int = 45) -> DataMoverTask
 
 
 def build_backup_task(
-    name: str, pvc_name: str, host: str, tags: t.Sequence[str], node: str = "", reads_all: bool = False
+    name: str, pvc_name: str, host: str, tags: Sequence[str], node: str = "", reads_all: bool = False
 ) -> DataMoverTask:
     """Return a task that backs up a PVC with restic.
 

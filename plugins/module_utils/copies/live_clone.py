@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import time
 import typing as t
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from ..base.aliases import Object
@@ -51,7 +52,7 @@ def choose_nodes_for_new_volume(copier: VolumeCopier, state: EvaluatedState, ord
     return build_affinity_for_nodes([name for name in possible if name not in occupied] or possible)
 
 
-def _build_transfer_policy(owner: Object, job_names: t.Sequence[str]) -> Object:
+def _build_transfer_policy(owner: Object, job_names: Sequence[str]) -> Object:
     """Return the NetworkPolicy that lets only these Jobs reach each other. It is deleted with the PVC."""
     selector = {"key": "batch.kubernetes.io/job-name", "operator": "In", "values": list(job_names)}
     peers = {"podSelector": {"matchExpressions": [selector]}}

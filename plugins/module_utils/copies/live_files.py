@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import posixpath
 import typing as t
+from collections.abc import Callable, Sequence
 
 from ..base.aliases import Log
 from ..base.errors import Refused
@@ -30,7 +31,7 @@ DATA_FILE_SUFFIXES = (".sst", ".log", ".blob")
 CATALOG_FILE_PREFIX = "MANIFEST-"  # grows with every flush and compaction
 
 
-def repeat_until_sound(copy: t.Callable[[int], T], log: Log) -> T:
+def repeat_until_sound(copy: Callable[[int], T], log: Log) -> T:
     """Call ``copy`` with the number of the attempt until it succeeds, and return its result."""
     for attempt in range(1, MAX_ATTEMPTS):
         try:
@@ -42,11 +43,11 @@ def repeat_until_sound(copy: t.Callable[[int], T], log: Log) -> T:
     return copy(MAX_ATTEMPTS)
 
 
-def raise_if_reorganized(before: t.Sequence[HashedFile], copied: t.Sequence[HashedFile]) -> None:
+def raise_if_reorganized(before: Sequence[HashedFile], copied: Sequence[HashedFile]) -> None:
     """Raise Refused if the database's files show a flush or a compaction during the copy."""
     folders = {posixpath.dirname(each.path) for each in before if posixpath.basename(each.path) == "CURRENT"}
 
-    def summarize(files: t.Sequence[HashedFile]) -> set[tuple[str, int]]:
+    def summarize(files: Sequence[HashedFile]) -> set[tuple[str, int]]:
         summary = set()
         for file in files:
             folder, name = posixpath.split(file.path)

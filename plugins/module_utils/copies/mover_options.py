@@ -8,6 +8,7 @@ import contextlib
 import os
 import re
 import typing as t
+from collections.abc import Mapping
 from dataclasses import replace
 
 from ..base.aliases import Object
@@ -46,7 +47,7 @@ MOVER_SPEC: dict[str, t.Any] = {
 }
 
 
-def build_rclone_config(ctx: ModuleContext, labels: t.Mapping[str, str], pod_spec: Object) -> DataMoverConfig:
+def build_rclone_config(ctx: ModuleContext, labels: Mapping[str, str], pod_spec: Object) -> DataMoverConfig:
     """Return the Job settings for a module that runs rclone but needs no restic repository.
 
     :param pod_spec: the spec of the members' pod template. The Jobs run as the same user as the members, or
@@ -71,7 +72,7 @@ def build_rclone_config(ctx: ModuleContext, labels: t.Mapping[str, str], pod_spe
 
 
 def build_data_mover_config(
-    ctx: ModuleContext, labels: t.Mapping[str, str], pod_spec: Object
+    ctx: ModuleContext, labels: Mapping[str, str], pod_spec: Object
 ) -> DataMoverConfig:
     """Return the settings for Jobs that run rclone or restic, including the restic repository."""
     params = ctx.params

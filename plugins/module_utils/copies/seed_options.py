@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Sequence
 
 from ..base.aliases import Object
 from ..base.errors import BadInput
@@ -28,7 +29,7 @@ SEED_SPEC: dict[str, t.Any] = {
 }
 
 
-def parse_discard_messages_option(ctx: ModuleContext, pods: t.Sequence[str] | None = None) -> frozenset[int]:
+def parse_discard_messages_option(ctx: ModuleContext, pods: Sequence[str] | None = None) -> frozenset[int]:
     """Return the ordinals of the members whose stored messages the user has agreed to discard.
 
     :param pods: the value, if it is not the module's option ``discard_messages``.

@@ -11,6 +11,7 @@ import contextlib
 import secrets
 import time
 import typing as t
+from collections.abc import Iterator, Mapping
 from copy import deepcopy
 from dataclasses import dataclass
 
@@ -131,7 +132,7 @@ class VolumeCopier:
         self._wait_for_catch_up(source, get_leader_log_indexes(state.observation, state.health))
 
     @contextlib.contextmanager
-    def clone_pvc_name_with_cleanup(self, record: ReplacementRecord) -> t.Iterator[str]:
+    def clone_pvc_name_with_cleanup(self, record: ReplacementRecord) -> Iterator[str]:
         """Yield a unique name for the PVC of a new volume clone, and clean up when the context exits.
 
         The cleanup deletes the copier's temporary objects. The clone's PVC is kept, unless an error occurred.
@@ -347,7 +348,7 @@ class VolumeCopier:
         statefulset: Object,
         source_pvc: Pvc,
         snapshot: ReadySnapshot | None = None,
-        annotations: t.Mapping[str, str] | None = None,
+        annotations: Mapping[str, str] | None = None,
     ) -> Object:
         """Return a PVC for a copy: empty, or restored from ``snapshot``.
 

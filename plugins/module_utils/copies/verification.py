@@ -8,6 +8,7 @@ import contextlib
 import copy
 import time
 import typing as t
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 
 from ..base.aliases import Log, Object
@@ -44,7 +45,7 @@ T = t.TypeVar("T")
 UNSYNCED_DISK_CODES = ("copy_short", "copy_does_not_open")
 
 
-def retry_after_disk_sync(create_copy: t.Callable[[int], T], flush_delay_seconds: int, log: Log) -> T:
+def retry_after_disk_sync(create_copy: Callable[[int], T], flush_delay_seconds: int, log: Log) -> T:
     """Call ``create_copy`` and return its result. Retry once if the snapshot was missing committed writes.
 
     The server can acknowledge a write before the write is on disk. The retry allows time for such writes to
@@ -66,7 +67,7 @@ def retry_after_disk_sync(create_copy: t.Callable[[int], T], flush_delay_seconds
 @contextlib.contextmanager
 def keep_disk_synced(
     runner: JobRunner, name: str, source: Member, flush_delay_seconds: float
-) -> t.Iterator[None]:
+) -> Iterator[None]:
     """Run a Job that keeps flushing a running member's writes to disk until the context exits.
 
     If the Job cannot run, wait for the kernel to flush the writes instead. Waiting is less reliable. RobustMQ
@@ -138,7 +139,7 @@ PROBE_AND_LIFECYCLE_KEYS = ("livenessProbe", "readinessProbe", "startupProbe", "
 
 
 def build_verification_pod(
-    statefulset: Object, ordinal: int, pvc_name: str, name: str, labels: t.Mapping[str, str]
+    statefulset: Object, ordinal: int, pvc_name: str, name: str, labels: Mapping[str, str]
 ) -> Object:
     """Return an isolated pod that runs member ``ordinal`` of the StatefulSet on another PVC.
 
@@ -240,7 +241,7 @@ class VolumeCopyVerifier:
     """Verifies copies of one cluster's volumes by running an isolated server on them."""
 
     observer: Observer
-    labels: t.Mapping[str, str]
+    labels: Mapping[str, str]
     waiter: Waiter
     waits_for_pod_deletion: bool = True  # needed if another pod mounts the PVC next
     # None runs the test server as a member would run. Any other value is passed to ``move_to_background``.
@@ -252,7 +253,7 @@ class VolumeCopyVerifier:
         ordinal: int,
         pvc_name: str,
         pod_name: str,
-        groups: t.Mapping[str, t.Any],
+        groups: Mapping[str, t.Any],
         session_cutoff: int | None = None,
     ) -> CopyContents | str:
         """Start an isolated test server on a volume copy, and return what the server finds there.

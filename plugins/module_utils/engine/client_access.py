@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import json
-import typing as t
+from collections.abc import Sequence
 
 from ..base.aliases import Object
 from ..base.untrusted import parse_record
@@ -23,7 +23,7 @@ ORIGINAL_INGRESS_ANNOTATION = f"{KEY_PREFIX}ingress"
 
 
 def build_patch_to_block_clients(
-    policy: Object, backup_id: str, api_server_cidrs: t.Sequence[ApiServerSource] = ()
+    policy: Object, backup_id: str, api_server_cidrs: Sequence[ApiServerSource] = ()
 ) -> Object:
     """Return a NetworkPolicy patch that blocks all clients of the cluster.
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import os
 import typing as t
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 
@@ -53,10 +54,10 @@ class Lock(t.Protocol):
     def hand_over(self) -> str:
         """Keep the Lease for the playbook's next task, and return the holder that the task must name."""
 
-    def on_release(self, undo: t.Callable[[], object]) -> None:
+    def on_release(self, undo: Callable[[], object]) -> None:
         """Call ``undo`` when the operation ends, before the Lease is released."""
 
-    def annotate_on_release(self, annotations: t.Mapping[str, str]) -> None:
+    def annotate_on_release(self, annotations: Mapping[str, str]) -> None:
         """Add annotations to the Lease when it is released. Do nothing if the Lease was not taken."""
 
 
@@ -67,7 +68,7 @@ class ModuleContext:
     params: dict[str, t.Any]
     check_mode: bool
     read_only: bool = False  # the module does not change the StatefulSet or its members
-    needs: t.Sequence[Need] = ()  # the permissions to check before the first request
+    needs: Sequence[Need] = ()  # the permissions to check before the first request
     warnings: list[str] = field(default_factory=list)  # from steps that several operations share
     # The broker's failed writes during each operation of this module run; None if a count is unknown.
     failed_write_counts: list[int | None] = field(default_factory=list)

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import contextlib
 import json
-import typing as t
+from collections.abc import Callable, Iterator
 
 from ..base.aliases import Log, Object
 from ..base.errors import Forbidden, PcError
@@ -42,9 +42,9 @@ def block_evictions_temporarily(
     namespace: str,
     name: str,
     log: Log,
-    has_lease: t.Callable[[], bool] = lambda: True,
-    can_lift_inherited_block: t.Callable[[], bool] = lambda: False,
-) -> t.Iterator[bool]:
+    has_lease: Callable[[], bool] = lambda: True,
+    can_lift_inherited_block: Callable[[], bool] = lambda: False,
+) -> Iterator[bool]:
     """Block evictions of members during a ``with`` block. A failed patch is logged, unless RBAC denies it.
 
     Yield False if the block is this run's own, which is lifted at the end whatever the cluster's health.
@@ -106,7 +106,7 @@ def block_evictions(kube: Kube, namespace: str, name: str) -> bool:
 
 
 def allow_evictions(
-    kube: Kube, namespace: str, name: str, can_lift_block: t.Callable[[], bool] | None = None
+    kube: Kube, namespace: str, name: str, can_lift_block: Callable[[], bool] | None = None
 ) -> bool:
     """Restore the PDB's saved limit. If an administrator has already raised the limit, keep that value.
 

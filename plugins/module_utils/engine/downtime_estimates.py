@@ -9,7 +9,7 @@ operations.
 from __future__ import annotations
 
 import statistics
-import typing as t
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from ..cluster.content import DOWNTIME_SAFETY_FACTOR
@@ -42,7 +42,7 @@ def is_usage_of_volume_alone(usage: VolumeUsage, pvc_capacity: str) -> bool:
     return not pvc_capacity or usage.capacity_bytes <= MAX_FILE_SYSTEM_FACTOR * parse_quantity(pvc_capacity)
 
 
-def estimate_replay_ms(volumes: t.Iterable[VolumeUsage]) -> int:
+def estimate_replay_ms(volumes: Iterable[VolumeUsage]) -> int:
     """Estimate how long the slowest member of RobustMQ 0.4 reads its write-ahead files when it starts.
 
     These files are most of what a member's volume contains. The result is in whole seconds, so it is 0 for a
@@ -59,7 +59,7 @@ def estimate_replay_ms(volumes: t.Iterable[VolumeUsage]) -> int:
     return 1000 * int(max(0, min(used_bytes, MAX_WRITE_AHEAD_BYTES)) / REPLAY_BYTES_PER_SECOND)
 
 
-def estimate_restart_downtime_ms(profile_downtime_ms: int, pods: t.Iterable[Pod | None]) -> int:
+def estimate_restart_downtime_ms(profile_downtime_ms: int, pods: Iterable[Pod | None]) -> int:
     """Estimate a member's restart downtime in milliseconds, without data from an earlier restart.
 
     The estimate is the server's own restart time plus the extra time that this cluster takes to set up a pod.
@@ -90,7 +90,7 @@ def estimate_restart_downtime_ms(profile_downtime_ms: int, pods: t.Iterable[Pod 
 
 
 def estimate_downtime_ms_from_receipts(
-    receipts: t.Sequence[StoredReceipt], group: str, initial_estimate_ms: int
+    receipts: Sequence[StoredReceipt], group: str, initial_estimate_ms: int
 ) -> int:
     """Estimate a member's restart downtime in milliseconds from receipts (records of earlier operations).
 
@@ -117,7 +117,7 @@ def _read_longest_downtime_ms(receipt: StoredReceipt, group: str) -> int:
     return round(max([0, *write_gaps_ms]) or max([0, *(step.away_ms or 0 for step in steps)]))
 
 
-def compute_max_downtime_seconds(initial_estimate_ms: int, receipts: t.Sequence[StoredReceipt] = ()) -> float:
+def compute_max_downtime_seconds(initial_estimate_ms: int, receipts: Sequence[StoredReceipt] = ()) -> float:
     """Return how long a member may be down, for an operation that must limit downtime.
 
     :param initial_estimate_ms: the expected downtime before any measurement.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import time
-import typing as t
+from collections.abc import Callable, Iterable, Iterator
 
 from ..base.aliases import Object
 from ..base.errors import PcError
@@ -46,12 +46,12 @@ class StartTimeout:
 def poll_pods(
     kube: Kube,
     namespace: str,
-    attempts: t.Iterable[object],
+    attempts: Iterable[object],
     name: str = "",
     labels: str = "",
     watch_seconds: float = 0,
-    retry: t.Callable[[t.Callable[[], ObjectList]], ObjectList] = lambda request: request(),
-) -> t.Iterator[list[Object]]:
+    retry: Callable[[Callable[[], ObjectList]], ObjectList] = lambda request: request(),
+) -> Iterator[list[Object]]:
     """Yield the pods with this name or these labels once per attempt. A deleted pod is missing.
 
     :param attempts: yields before each read, and ends at the timeout.
@@ -68,7 +68,7 @@ def poll_pods(
 
 
 def wait_for_pod(
-    kube: Kube, pod: Object, is_done: t.Callable[[Object], bool], waiter: Waiter, timeout_seconds: float
+    kube: Kube, pod: Object, is_done: Callable[[Object], bool], waiter: Waiter, timeout_seconds: float
 ) -> Object:
     """Wait until a helper pod is done, and return the pod as it was last read.
 

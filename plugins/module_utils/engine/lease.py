@@ -14,7 +14,7 @@ import secrets
 import socket
 import threading
 import time
-import typing as t
+from collections.abc import Callable, Mapping
 
 from ..base.aliases import Object
 from ..base.errors import Conflict, PcError, Refused, Unreachable, raise_first
@@ -97,7 +97,7 @@ class Lease:
         name: str,
         operation: str,
         wait: float = STALE_LEASE_WAIT_SECONDS,
-        tell: t.Callable[[str], None] = lambda line: None,
+        tell: Callable[[str], None] = lambda line: None,
     ) -> None:
         """Prepare the Lease for the StatefulSet ``name``. Nothing is read or written yet.
 
@@ -284,7 +284,7 @@ class Lease:
         self._stop_event.set()
         return LEASE_POLL_SECONDS
 
-    def _patch_spec(self, spec: Object, annotations: t.Mapping[str, str] | None = None) -> None:
+    def _patch_spec(self, spec: Object, annotations: Mapping[str, str] | None = None) -> None:
         patch = {"metadata": {"resourceVersion": self._resource_version}, "spec": spec}
         if annotations:
             patch["metadata"]["annotations"] = annotations

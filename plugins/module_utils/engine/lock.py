@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 
 from ..base.errors import PcError, raise_first
@@ -150,11 +151,11 @@ class ClusterLock:
     def _find_lease_of_enclosing_operation(self) -> Lease | None:
         return next((each._lease for each in self._list_locks() if each._lease), None)
 
-    def on_release(self, undo: t.Callable[[], object]) -> None:
+    def on_release(self, undo: Callable[[], object]) -> None:
         """Call ``undo`` when the operation ends, before the Lease is released."""
         self._undo.callback(undo)
 
-    def annotate_on_release(self, annotations: t.Mapping[str, str]) -> None:
+    def annotate_on_release(self, annotations: Mapping[str, str]) -> None:
         """Add annotations to the Lease when it is released. Do nothing if the Lease was not taken."""
         if self._lease is not None:
             self._lease.release_annotations.update(annotations)
@@ -216,7 +217,7 @@ def read_reasons_to_keep_block(ctx: ModuleContext) -> tuple[Reason, ...]:
 
 
 def _can_lift_inherited_block(ctx: ModuleContext, wait_seconds: float) -> bool:
-    def should_give_up(reasons: t.Sequence[Reason], _elapsed_seconds: float) -> bool:
+    def should_give_up(reasons: Sequence[Reason], _elapsed_seconds: float) -> bool:
         describe_wait_by_reasons(reasons)
         must_stop = not ctx.has_lease or ctx.progress.abandoned
         return must_stop or not evaluation.can_problems_clear_by_themselves(reasons)

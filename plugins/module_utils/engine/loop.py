@@ -16,6 +16,7 @@ import abc
 import contextlib
 import time
 import typing as t
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
 from ..base.aliases import Object
@@ -227,7 +228,7 @@ class LoopOperation(Operation, t.Generic[S]):
             user=ctx.username,
         )
 
-    def add_concerns(self, concerns: t.Iterable[Reason]) -> None:
+    def add_concerns(self, concerns: Iterable[Reason]) -> None:
         """Add warnings to ``result``, in the form that the module documents."""
         self.result["concerns"] = [*self.result["concerns"], *(concern.message for concern in concerns)]
 
@@ -268,7 +269,7 @@ def _write_event(ctx: ModuleContext, ending: Ending) -> list[Reason]:
     return [warning] if warning else []
 
 
-def build_stop_error(title: str, reasons: t.Sequence[Reason]) -> Refused:
+def build_stop_error(title: str, reasons: Sequence[Reason]) -> Refused:
     """Return the error to raise for an operation that stopped before it was complete.
 
     The error takes its code, message and hint from the first reason.
@@ -286,7 +287,7 @@ def build_stop_error(title: str, reasons: t.Sequence[Reason]) -> Refused:
 
 
 @contextlib.contextmanager
-def _describe_wait_action(action: object) -> t.Iterator[None]:
+def _describe_wait_action(action: object) -> Iterator[None]:
     with wait_scope():
         if isinstance(action, Wait) and action.reasons:
             describe_wait_by_reasons(action.reasons)

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Sequence
 
 from ..base.aliases import Object
 from ..cluster.evaluation import evaluate_health
@@ -19,7 +19,7 @@ from .observers import build_health_limits, create_observer
 def detect_manual_scaling(
     ctx: ModuleContext,
     statefulset: Object,
-    pvcs: t.Sequence[Object] | None = None,
+    pvcs: Sequence[Object] | None = None,
     observed: tuple[Observation, Health] | None = None,
 ) -> ManualScaling | None:
     """Return how the StatefulSet was scaled manually; None if it was not.

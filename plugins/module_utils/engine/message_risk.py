@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 
 from ..cluster.broker_names import BROKER_ID
 from ..cluster.model import Reason
@@ -19,11 +20,11 @@ class FailureCounter(t.NamedTuple):
 
 
 # By the broker's registered host. Empty if the cluster has no broker.
-FailureCounters: t.TypeAlias = t.Mapping[str, FailureCounter]
+FailureCounters: t.TypeAlias = Mapping[str, FailureCounter]
 UNKNOWN_COUNTER = FailureCounter("", None)
 
 
-def check_members_to_stop(shards: t.Iterable[Shard], pod_by_id: t.Mapping[int, str]) -> list[Reason]:
+def check_members_to_stop(shards: Iterable[Shard], pod_by_id: Mapping[int, str]) -> list[Reason]:
     """Return a warning if the broker writes clients' messages to one of these members."""
     pods = [pod_by_id[node] for node in sorted(find_nodes_with_client_topics(shards) & pod_by_id.keys())]
     text = (
@@ -34,7 +35,7 @@ def check_members_to_stop(shards: t.Iterable[Shard], pod_by_id: t.Mapping[int, s
     return [Reason("messages_on_members", text)] if pods else []
 
 
-def check_new_topics_on_members(before: t.Iterable[Shard], after: t.Iterable[Shard]) -> list[Reason]:
+def check_new_topics_on_members(before: Iterable[Shard], after: Iterable[Shard]) -> list[Reason]:
     """Return a warning that names the topics that members got between two readings."""
     known = {shard.name for shard in before}
     topics = {shard.topic for shard in after if shard.name not in known and shard.leader != BROKER_ID}
@@ -46,7 +47,7 @@ def check_new_topics_on_members(before: t.Iterable[Shard], after: t.Iterable[Sha
     return [Reason("messages_on_members", text)] if topics else []
 
 
-def add_counts(counts: t.Sequence[int | None]) -> int | None:
+def add_counts(counts: Sequence[int | None]) -> int | None:
     """Return the sum of the known counts. Return None instead of 0 if a count is unknown."""
     return sum(filter(None, counts)) or (None if None in counts else 0)
 

@@ -8,7 +8,7 @@ A failed read never stops an operation.
 from __future__ import annotations
 
 import contextlib
-import typing as t
+from collections.abc import Collection, Iterable, Sequence
 
 from ..base.aliases import Object
 from ..base.errors import PcError
@@ -31,7 +31,7 @@ MAX_BROKERS_READ = 4
 
 
 def warn_before_stopping(
-    ctx: ModuleContext, observation: Observation, ordinals: t.Collection[int] | None = None
+    ctx: ModuleContext, observation: Observation, ordinals: Collection[int] | None = None
 ) -> None:
     """Show and record a warning if a broker stores topics on these members. None means all members."""
     pod_by_id = {
@@ -99,7 +99,7 @@ class FailedWriteWatch:
         return None
 
 
-def _warn(ctx: ModuleContext, warnings: t.Iterable[Reason]) -> None:
+def _warn(ctx: ModuleContext, warnings: Iterable[Reason]) -> None:
     for warning in warnings:
         text = f"{warning.code}: {warning.message}"
         if text not in ctx.warnings:
@@ -120,7 +120,7 @@ def _read_hosts(ctx: ModuleContext, observation: Observation) -> list[str] | Non
     return None
 
 
-def _read_counters(ctx: ModuleContext, profile: Profile, hosts: t.Sequence[str]) -> FailureCounters:
+def _read_counters(ctx: ModuleContext, profile: Profile, hosts: Sequence[str]) -> FailureCounters:
     counters = dict.fromkeys(hosts, UNKNOWN_COUNTER)
     # A broker in another namespace may belong to the cluster from whose backup this cluster was restored.
     local = [

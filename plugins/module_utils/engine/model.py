@@ -15,6 +15,7 @@ This history is not stored. A new run starts with an empty history, which can on
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 
 from ..base.reasons import get_rule
@@ -29,7 +30,7 @@ MAX_PLAN_ATTEMPTS = 2  # how many times a plan may start, including the first ti
 MAX_STALLED_WRITES = 50  # writes allowed without progress; a normal step needs only a few
 
 
-ProgressFact: t.TypeAlias = t.Hashable
+ProgressFact: t.TypeAlias = Hashable
 
 
 class StallTracker(t.NamedTuple):
@@ -44,7 +45,7 @@ class StallTracker(t.NamedTuple):
 
 
 def update_stall_tracker(
-    previous: StallTracker, facts: t.Iterable[ProgressFact], elapsed_seconds: float, did_write: bool
+    previous: StallTracker, facts: Iterable[ProgressFact], elapsed_seconds: float, did_write: bool
 ) -> StallTracker:
     """Return the StallTracker updated with a new observation. Progress resets its time and write counters.
 
@@ -187,7 +188,7 @@ def update_condition_duration_seconds(previous_seconds: float, elapsed_seconds: 
 
 # Maps (ordinal, pod UID, restart count, raft group) to the leader's last log index at the time when that
 # server process was first observed following the leader.
-CatchUpTargets = t.Mapping[tuple[int, str, int, str], int]
+CatchUpTargets = Mapping[tuple[int, str, int, str], int]
 
 
 @dataclass(frozen=True)
@@ -201,10 +202,10 @@ class Stability:
     lagging_ordinals: frozenset[int] = frozenset()  # members that have not reached their catch-up targets
     stuck_reason_code: str = ""
     # ordinal -> (pod UID, restart count) at the latest observation
-    process_identities: t.Mapping[int, tuple[str, int]] = field(default_factory=dict)
+    process_identities: Mapping[int, tuple[str, int]] = field(default_factory=dict)
     raft_terms: tuple[tuple[str, int | None], ...] = ()  # (raft group, term), used to detect elections
     # ordinal -> how long the member has been healthy and caught up; other members have no entry
-    healthy_seconds_by_ordinal: t.Mapping[int, float] = field(default_factory=dict)
+    healthy_seconds_by_ordinal: Mapping[int, float] = field(default_factory=dict)
     catch_up_targets: CatchUpTargets = field(default_factory=dict)
     write_rate: WriteRate = field(default_factory=WriteRate)
 
@@ -264,7 +265,7 @@ def update_stability(previous: Stability, observation: Observation, health: Heal
 
 
 def record_operation_progress(
-    previous: Stability, current: Stability, facts: t.Iterable[ProgressFact], did_write: bool
+    previous: Stability, current: Stability, facts: Iterable[ProgressFact], did_write: bool
 ) -> Stability:
     """Return ``current`` with updated counters for the time and the API writes since the last progress.
 

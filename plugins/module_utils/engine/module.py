@@ -7,6 +7,7 @@ from __future__ import annotations
 import os
 import traceback
 import typing as t
+from collections.abc import Callable, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
@@ -123,9 +124,7 @@ class Module(AnsibleModule):
             self.params = original
 
 
-def reject_negative_numbers(
-    spec: t.Mapping[str, t.Any], params: t.Mapping[str, t.Any], prefix: str = ""
-) -> None:
+def reject_negative_numbers(spec: Mapping[str, t.Any], params: Mapping[str, t.Any], prefix: str = "") -> None:
     """Reject negative integer options.
 
     Users may expect -1 to mean "unlimited", as it does in other tools. But ``keep_last: -1``, for example,
@@ -156,7 +155,7 @@ def _hide_secrets_in_messages(result: dict[str, t.Any]) -> dict[str, t.Any]:
     }
 
 
-def _call_or_return_error(work: t.Callable[[], dict[str, t.Any]]) -> dict[str, t.Any] | PcError:
+def _call_or_return_error(work: Callable[[], dict[str, t.Any]]) -> dict[str, t.Any] | PcError:
     """Return the result of ``work``, or its error. Secrets are removed from an unexpected exception."""
 
     def redact(text: str) -> str:
@@ -178,9 +177,9 @@ def _call_or_return_error(work: t.Callable[[], dict[str, t.Any]]) -> dict[str, t
 
 
 def run(
-    work: t.Callable[[ModuleContext], dict[str, t.Any]],
+    work: Callable[[ModuleContext], dict[str, t.Any]],
     spec: dict[str, t.Any],
-    read_only: bool | t.Callable[[Options], bool] = False,
+    read_only: bool | Callable[[Options], bool] = False,
     needs: ListNeeds | None = None,
 ) -> None:
     """Run ``work`` with a module context and exit with its result. Any exception becomes a module failure.
@@ -231,7 +230,7 @@ def run(
 
 
 def run_in_process(
-    work: t.Callable[[ModuleContext], dict[str, t.Any]], spec: dict[str, t.Any], given: Options
+    work: Callable[[ModuleContext], dict[str, t.Any]], spec: dict[str, t.Any], given: Options
 ) -> dict[str, t.Any]:
     """Return what a read-only module would return for these options, without starting that module.
 

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import re
 import typing as t
+from collections.abc import Callable, Mapping, Sequence
 
 from ..base.aliases import Object, Options
 from ..base.errors import BadInput
@@ -18,7 +19,7 @@ from ..base.spelling import durations, quantities
 from ..base.timing import MAX_RETENTION_SECONDS, MIN_RETENTION_SECONDS
 from ..base.untrusted import MAX_NESTING_DEPTH, is_nested_too_deeply
 
-Converter = t.Callable[[str, t.Any], t.Any]  # gets the option's name for messages, and the value
+Converter = Callable[[str, t.Any], t.Any]  # gets the option's name for messages, and the value
 
 # The first ending of an option's name that matches gives the unit.
 TIME_UNIT_BY_ENDING = {
@@ -31,7 +32,7 @@ TIME_UNIT_BY_ENDING = {
     "wait_patience": durations.SECONDS,
 }
 # The choices that are checked before a module runs. A module's own choices are in its argument spec.
-CHOICES: t.Mapping[str, t.Sequence[str]] = {
+CHOICES: Mapping[str, Sequence[str]] = {
     "binding_mode": ("WaitForFirstConsumer", "Immediate"),
     "content": ("auto", "full", "off"),
     "format": ("screen", "json", "openmetrics"),
@@ -62,7 +63,7 @@ def normalize_options(spec: Options, params: Options, prefix: str = "") -> tuple
         try:
             if "options" not in option:
                 normalized[name] = normalize_option(name, value, f"{prefix}{name}", option)
-            elif isinstance(value, t.Mapping):
+            elif isinstance(value, Mapping):
                 normalized[name], nested = normalize_options(option["options"], value, f"{prefix}{name}.")
                 errors += nested
         except BadInput as error:
@@ -106,7 +107,7 @@ def build_nesting_error(label: str) -> BadInput:
     return BadInput(label, "...", problem, "Check the value's indentation and brackets.")
 
 
-def _find_choice(value: object, choices: t.Sequence[str]) -> str | None:
+def _find_choice(value: object, choices: Sequence[str]) -> str | None:
     """Return the choice that differs from the value only in case and separators, or None."""
     text = "off" if value is False else str(value)  # YAML reads an unquoted off as false
     return next((choice for choice in choices if _fold(choice) == _fold(text)), None)
@@ -130,9 +131,9 @@ def _convert_retention(label: str, value: t.Any) -> str:
     return durations.convert_duration_with_unit(label, value, MIN_RETENTION_SECONDS, MAX_RETENTION_SECONDS)
 
 
-def _convert_entries(label: str, value: t.Any, convert: t.Callable[[str, str, t.Any], t.Any]) -> t.Any:
+def _convert_entries(label: str, value: t.Any, convert: Callable[[str, str, t.Any], t.Any]) -> t.Any:
     """Apply ``convert(key, label, item)`` to a dictionary's items. Any other value is returned unchanged."""
-    if not isinstance(value, t.Mapping):
+    if not isinstance(value, Mapping):
         return value
     return {
         key: None if item is None else convert(str(key), f"{label}.{key}", item)
@@ -172,7 +173,7 @@ def _convert_probes(label: str, value: t.Any) -> t.Any:
     return _convert_pod_fields(label, _convert_keyword(label, value))
 
 
-def _convert_server_config(label: str, value: t.Any, tables: t.Sequence[Options] = ()) -> t.Any:
+def _convert_server_config(label: str, value: t.Any, tables: Sequence[Options] = ()) -> t.Any:
     """Convert quoted numbers, and times whose key names a unit, where the server expects an integer.
 
     :param tables: the known keys at this level, for each profile that has the level.
@@ -184,7 +185,7 @@ def _convert_server_config(label: str, value: t.Any, tables: t.Sequence[Options]
     def convert(key: str, item_label: str, item: t.Any) -> t.Any:
         known = [table[key] for table in tables or KEYS_BY_PROFILE.values() if key in table]
         types = [to_config_key(entry).value_type for entry in known]
-        if subtables := [each for each in types if isinstance(each, t.Mapping)]:
+        if subtables := [each for each in types if isinstance(each, Mapping)]:
             return _convert_server_config(item_label, item, subtables)
         if not isinstance(item, str) or not types or any(each is not int for each in types):
             return item
@@ -196,7 +197,7 @@ def _convert_server_config(label: str, value: t.Any, tables: t.Sequence[Options]
     return _convert_entries(label, value, convert)
 
 
-_CONVERTERS: t.Mapping[str, Converter] = {
+_CONVERTERS: Mapping[str, Converter] = {
     "config": _convert_server_config,
     "log_level": _convert_log_level,
     "message_retention": _convert_retention,

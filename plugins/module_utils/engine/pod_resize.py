@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable
 
 from ..base.aliases import Object
 from ..base.errors import Forbidden, InvalidObject, PcError, Unreachable, end_sentence
@@ -14,7 +14,7 @@ from . import resize_rules
 from .context import ModuleContext
 
 
-def explain_why_pods_cannot_resize(ctx: ModuleContext, pods: t.Iterable[Object], template: Object) -> str:
+def explain_why_pods_cannot_resize(ctx: ModuleContext, pods: Iterable[Object], template: Object) -> str:
     """Return why one of the pods cannot be resized in place, or an empty string if all of them can.
 
     A server-side dry run detects an API server that is too old, a change of the QoS class and an exceeded

@@ -10,7 +10,7 @@ A member may be removed, or may start with an empty volume, only while both of t
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from ..base.errors import end_sentence
@@ -43,7 +43,7 @@ class RaftMembership:
     """Which raft groups list a member, and in which of them it is a voter, as the leaders report it."""
 
     member: Member
-    leader_statuses: t.Mapping[str, RaftGroupView]  # raft group -> its leader's raft status
+    leader_statuses: Mapping[str, RaftGroupView]  # raft group -> its leader's raft status
     voter_in_groups: frozenset[str]  # raft groups in which the member is a voter
     known_to_groups: frozenset[str]  # raft groups that list the member, as a voter or not
     # The member answers, votes and follows the leader in every group, and is not known to be missing records.
@@ -76,7 +76,7 @@ def build_raft_membership(member: Member, observation: Observation, health: Heal
 
 
 def _is_active_voter_in_all_groups(
-    member: Member, leader_statuses: t.Mapping[str, RaftGroupView], voter_groups: set[str], health: Health
+    member: Member, leader_statuses: Mapping[str, RaftGroupView], voter_groups: set[str], health: Health
 ) -> bool:
     if member.pod is None or member.pod.terminating or not member.raft or not health.groups:
         return False
@@ -193,7 +193,7 @@ def is_stopped_by_fence_playbook(member: Member, observation: Observation) -> bo
     return record is not None and record.ordinal == member.ordinal
 
 
-def _check_pods_that_hold_pvc(member: Member, observation: Observation) -> t.Iterator[Reason]:
+def _check_pods_that_hold_pvc(member: Member, observation: Observation) -> Iterator[Reason]:
     """Yield a reason for each other pod that mounts the member's PVC read-only, or has finished.
 
     Such a pod cannot damage the data, but it prevents Kubernetes from deleting the PVC.
@@ -209,7 +209,7 @@ def _check_pods_that_hold_pvc(member: Member, observation: Observation) -> t.Ite
         yield explain_holders(member.pvc.name, sorted(finished), member.ordinal)
 
 
-def _check_voter_configuration(membership: RaftMembership, health: Health) -> t.Iterator[Reason]:
+def _check_voter_configuration(membership: RaftMembership, health: Health) -> Iterator[Reason]:
     """Yield a reason for each raft group with no leader, too few voters, or a pending voter change."""
     ordinal = membership.member.ordinal
     for group in health.groups:
@@ -238,7 +238,7 @@ def _check_voter_configuration(membership: RaftMembership, health: Health) -> t.
 
 def _check_quorum_without_member(
     membership: RaftMembership, observation: Observation, limits: HealthLimits
-) -> t.Iterator[Reason]:
+) -> Iterator[Reason]:
     """Yield a reason for each raft group that has no caught-up majority without the member.
 
     A member that is missing records still counts towards the majority.
@@ -261,7 +261,7 @@ def _check_quorum_without_member(
             yield Reason("would_break_quorum", message, member.ordinal, group_name)
 
 
-def _check_member_can_stop(membership: RaftMembership, health: Health) -> t.Iterator[Reason]:
+def _check_member_can_stop(membership: RaftMembership, health: Health) -> Iterator[Reason]:
     """Yield a reason if the other members would lose quorum without this member.
 
     The reason code ``nowhere_to_go``, which means that no node could run the member again, is ignored. The
@@ -276,7 +276,7 @@ def _check_member_can_stop(membership: RaftMembership, health: Health) -> t.Iter
             yield Reason("would_break_quorum", message, ordinal)
 
 
-def find_membership_change_blockers(membership: RaftMembership, health: Health) -> t.Iterator[Reason]:
+def find_membership_change_blockers(membership: RaftMembership, health: Health) -> Iterator[Reason]:
     """Yield a reason if no member can join or leave, because the raft groups have different leaders.
 
     Also yield a reason if the groups will probably elect different leaders once this member stops.

@@ -8,6 +8,7 @@ import itertools
 import json
 import re
 import typing as t
+from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from datetime import datetime
 
@@ -53,7 +54,7 @@ class MemberStatus:
 
     revision: str
     image: str
-    groups: t.Mapping[str, RaftGroupStatus] = field(default_factory=dict)
+    groups: Mapping[str, RaftGroupStatus] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -67,13 +68,13 @@ class MemberRestartRecord:
     started_at: float
     before: MemberStatus
     after: MemberStatus | None = None
-    phase_reached_at: t.Mapping[str, float] = field(default_factory=dict)  # when first observed
+    phase_reached_at: Mapping[str, float] = field(default_factory=dict)  # when first observed
     delay_reasons: tuple[Reason, ...] = ()
     write_gap_ms: int | None = None
     led_groups: tuple[str, ...] = ()  # the raft groups that the member led when its step started
     lag_series: LagSeries = ()  # the member's lag in log entries over time
     leader_changes: tuple[RaftLeaderChange, ...] = ()  # the initial leaders, then every change
-    write_latency_ms: t.Mapping[str, float] | None = None
+    write_latency_ms: Mapping[str, float] | None = None
     publish_gap_ms: int | None = None  # None if MQTT clients were not measured
     delivery_delay_ms: int | None = None
     stop_delay_seconds: float = 0.0  # how long the member still served after the step began
@@ -88,7 +89,7 @@ class MemberRestartRecord:
             return self
         return replace(self, phase_reached_at={**self.phase_reached_at, phase: at})
 
-    def record_leader_changes(self, leaders: t.Sequence[RaftLeaderChange]) -> MemberRestartRecord:
+    def record_leader_changes(self, leaders: Sequence[RaftLeaderChange]) -> MemberRestartRecord:
         """Return a copy with an entry added for each raft group whose leader or term has changed.
 
         :param leaders: the current leader of each raft group.
@@ -105,7 +106,7 @@ class MemberRestartRecord:
 
         Reasons with the same code, member and raft group are recorded only once.
         """
-        unique_reasons: dict[t.Hashable, Reason] = {}
+        unique_reasons: dict[Hashable, Reason] = {}
         for reason in (*self.delay_reasons, *reasons):
             unique_reasons.setdefault((reason.code, reason.member, reason.group), reason)
         return replace(self, delay_reasons=tuple(unique_reasons.values()))
@@ -131,14 +132,14 @@ class Receipt:
     state: str
     reason: str = ""
     steps: tuple[MemberRestartRecord, ...] = ()
-    writer: t.Mapping[str, t.Any] = field(default_factory=dict)  # the write probe's summary
-    forecast: t.Mapping[str, t.Any] = field(default_factory=dict)  # for the write probe's raft group
+    writer: Mapping[str, t.Any] = field(default_factory=dict)  # the write probe's summary
+    forecast: Mapping[str, t.Any] = field(default_factory=dict)  # for the write probe's raft group
     requests: int = 0  # the number of API requests
     members: tuple[int, ...] = ()  # all ordinals, including members that were not restarted
-    facts: t.Mapping[str, t.Any] = field(default_factory=dict)  # for operations without per-member steps
+    facts: Mapping[str, t.Any] = field(default_factory=dict)  # for operations without per-member steps
     clients_feel: str = ""  # effects of a leader's restart on clients that the write probe does not measure
-    clients: t.Mapping[str, t.Any] = field(default_factory=dict)  # the client probe's summary
-    broker: t.Mapping[str, t.Any] = field(default_factory=dict)  # see ``BrokerSummary``
+    clients: Mapping[str, t.Any] = field(default_factory=dict)  # the client probe's summary
+    broker: Mapping[str, t.Any] = field(default_factory=dict)  # see ``BrokerSummary``
     user: str = ""  # the Kubernetes user who ran the operation
 
 
@@ -228,7 +229,7 @@ def compute_totals_over_steps(receipt: Receipt) -> dict[str, t.Any]:
     }
 
 
-def _sum_known_counts(counts: t.Iterable[int | None]) -> int | None:
+def _sum_known_counts(counts: Iterable[int | None]) -> int | None:
     """Return the sum of the counts that are not None, or None if there are no such counts."""
     known_counts = [count for count in counts if count is not None]
     return sum(known_counts) if known_counts else None
@@ -267,7 +268,7 @@ def format_receipt_filename(started: str, operation: str) -> str:
     return f"{re.sub('[-:]', '', started)}-{operation}.json"
 
 
-def build_patch_to_add_receipt(data: t.Mapping[str, str], new_key: str, text: str) -> dict[str, str | None]:
+def build_patch_to_add_receipt(data: Mapping[str, str], new_key: str, text: str) -> dict[str, str | None]:
     """Return a merge patch that adds a receipt (operation record) to a ConfigMap's data.
 
     The patch also deletes the oldest receipts if the ConfigMap would exceed the count or size limit.
@@ -281,7 +282,7 @@ def build_patch_to_add_receipt(data: t.Mapping[str, str], new_key: str, text: st
     return patch
 
 
-def list_receipt_files_to_delete(file_names: t.Iterable[str], new_name: str) -> list[str]:
+def list_receipt_files_to_delete(file_names: Iterable[str], new_name: str) -> list[str]:
     """Return the names of the old receipt files to delete when the file ``new_name`` is added.
 
     At most ``MAX_STORED_RECEIPTS`` files are kept. Files that are not named like receipts are never returned.

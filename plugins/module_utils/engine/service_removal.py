@@ -16,7 +16,7 @@ from __future__ import annotations
 
 import contextlib
 import threading
-import typing as t
+from collections.abc import Iterator
 
 from ..base.aliases import Log, Object
 from ..base.errors import Forbidden, PcError
@@ -40,7 +40,7 @@ def forecast_client_stall(ctx: ModuleContext, observation: Observation) -> str:
 
 
 @contextlib.contextmanager
-def remove_terminating_pods_from_services(ctx: ModuleContext) -> t.Iterator[None]:
+def remove_terminating_pods_from_services(ctx: ModuleContext) -> Iterator[None]:
     """Watch the members' pods in a thread during a ``with`` block, if the members have their own Services.
 
     The thread covers every way in which an operation stops a member: a deletion, a partition or a scale-in.

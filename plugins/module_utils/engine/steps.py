@@ -9,6 +9,7 @@ write out.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ..base.aliases import Object
@@ -101,7 +102,7 @@ class StepState:
     observation: Observation
     health: Health
     statefulset: Object  # the raw API object
-    objects: t.Mapping[tuple[str, str], Object]  # pods, PVCs and extra objects, by (kind, name)
+    objects: Mapping[tuple[str, str], Object]  # pods, PVCs and extra objects, by (kind, name)
     options: StepOptions = field(default_factory=StepOptions)
     stability: Stability = field(default_factory=Stability)
     completed_writes: tuple[WriteAction, ...] = ()  # the writes that this run has made
@@ -172,7 +173,7 @@ class StepState:
         return volume if is_bound else None
 
 
-def list_progress_facts(state: StepState) -> t.Iterator[model.ProgressFact]:
+def list_progress_facts(state: StepState) -> Iterator[model.ProgressFact]:
     """Yield values that describe the operation's current state, for detecting a stall.
 
     A value that is new in this run counts as progress. Writes with the same description count only once, so
@@ -190,7 +191,7 @@ def list_progress_facts(state: StepState) -> t.Iterator[model.ProgressFact]:
 
 
 def build_statefulset_patch(
-    state: StepState, description: str, annotations: t.Mapping[str, str | None], **spec: t.Any
+    state: StepState, description: str, annotations: Mapping[str, str | None], **spec: t.Any
 ) -> Patch:
     """Return one Patch that sets both annotations and ``spec`` fields of the StatefulSet."""
     return Patch(
@@ -214,7 +215,7 @@ def decide_wait_or_stop(state: StepState, *reasons: Reason) -> Wait | Hold:
     return model.decide_wait_or_timeout(state.stability.stall, state.options.step_timeout, reasons)
 
 
-def list_health_problems(state: StepState, ignored_ordinals: t.Container[int | None] = ()) -> list[Reason]:
+def list_health_problems(state: StepState, ignored_ordinals: Container[int | None] = ()) -> list[Reason]:
     """Return the cluster's health problems, leaving out those of the members in ``ignored_ordinals``.
 
     Problems that are only side effects of a member being down are also left out.
@@ -227,7 +228,7 @@ def list_health_problems(state: StepState, ignored_ordinals: t.Container[int | N
 
 
 def check_health_before_next_step(
-    state: StepState, ignored_ordinals: t.Container[int | None] = ()
+    state: StepState, ignored_ordinals: Container[int | None] = ()
 ) -> Wait | Hold | None:
     """Return None if the members are healthy enough for the next step.
 
@@ -284,7 +285,7 @@ def plan_pvc_deletion(state: StepState, ordinal: int) -> Action | None:
     return plan_pod_or_pvc_deletion(state, pvc, description)
 
 
-def plan_next_pod_creation(state: StepState, ordinals: t.Iterable[int]) -> WriteAction | None:
+def plan_next_pod_creation(state: StepState, ordinals: Iterable[int]) -> WriteAction | None:
     """Return the action that creates a pod for the first of these members that has no pod.
 
     Return None if no pod can be created now. A pod is created even if the earlier pods are not Ready yet.
@@ -295,7 +296,7 @@ def plan_next_pod_creation(state: StepState, ordinals: t.Iterable[int]) -> Write
     return None
 
 
-def plan_start_of_unblocked_members(state: StepState, ordinals: t.Sequence[int]) -> WriteAction | None:
+def plan_start_of_unblocked_members(state: StepState, ordinals: Sequence[int]) -> WriteAction | None:
     """Return the next action that starts members after a scheduling block on their pods was removed.
 
     Return None if there is nothing to do now. Some schedulers do not notice that the block has ended

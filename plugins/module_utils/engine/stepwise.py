@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import abc
-import typing as t
+from collections.abc import Collection, Iterable
 from dataclasses import replace
 
 from ..base.aliases import Object
@@ -127,7 +127,7 @@ class StepwiseOperation(LoopOperation[StepState]):
         """Work out from the initial state what the preconditions, the plan and the decisions depend on."""
 
     @abc.abstractmethod
-    def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
+    def check_preconditions(self, state: StepState) -> Iterable[Reason]:
         """Return the reasons why the operation cannot start or continue; empty if it can."""
 
     @abc.abstractmethod
@@ -142,11 +142,11 @@ class StepwiseOperation(LoopOperation[StepState]):
     def choose_next_action(self, state: StepState) -> Action:
         """Return the next action. This method must not do any I/O."""
 
-    def read_extra_kubernetes_objects(self, state: StepState) -> t.Iterable[Object | None]:
+    def read_extra_kubernetes_objects(self, state: StepState) -> Iterable[Object | None]:
         """Read any objects that the decisions need besides the StatefulSet, pods and PVCs."""
         return ()
 
-    def list_members_to_stop(self, state: StepState) -> t.Collection[int]:
+    def list_members_to_stop(self, state: StepState) -> Collection[int]:
         """Return the ordinals of the members that the operation may stop while the broker serves clients."""
         return ()
 
@@ -357,5 +357,5 @@ class StepwiseOperation(LoopOperation[StepState]):
             kube.merge_patch(target["kind"], namespace, metadata["name"], patch)
 
 
-def _index_by_kind_and_name(objects: t.Iterable[Object | None]) -> dict[tuple[str, str], Object]:
+def _index_by_kind_and_name(objects: Iterable[Object | None]) -> dict[tuple[str, str], Object]:
     return {(obj["kind"], obj["metadata"]["name"]): obj for obj in objects if obj}

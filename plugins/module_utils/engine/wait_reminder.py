@@ -11,7 +11,7 @@ from __future__ import annotations
 import contextlib
 import threading
 import time
-import typing as t
+from collections.abc import Iterator
 
 from ..base.aliases import Log, Object
 from ..base.errors import PcError
@@ -26,7 +26,7 @@ MAX_LINES = 5  # for the waits of parallel threads, and again for pods and PVCs
 
 
 @contextlib.contextmanager
-def remind_while_silent(ctx: ModuleContext, silence_seconds: float = SILENCE_SECONDS) -> t.Iterator[None]:
+def remind_while_silent(ctx: ModuleContext, silence_seconds: float = SILENCE_SECONDS) -> Iterator[None]:
     """Write a reminder to the progress file after every ``silence_seconds`` without a progress line."""
     progress, ended = ctx.progress, threading.Event()
 

@@ -12,6 +12,7 @@ import contextlib
 import threading
 import time
 import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor
 from concurrent.futures import wait as wait_for_futures
 
@@ -64,7 +65,7 @@ class WriteProbe:
         kube: Kube,
         namespace: str,
         profile: Profile,
-        pod_names: t.Sequence[str],
+        pod_names: Sequence[str],
         operation_id: str,
         interval_seconds: float = INTERVAL_SECONDS,
         idle_seconds: float = 0.0,
@@ -365,7 +366,7 @@ class WriteProbe:
     def _build_key_name(self, key_index: int) -> str:
         return f"{PROBE_KEY_PREFIX}/{self._operation_id}/{key_index}"
 
-    def _call_kv_service(self, pod: str, method: str, body: bytes) -> tuple[int, t.Mapping[str, str], bytes]:
+    def _call_kv_service(self, pod: str, method: str, body: bytes) -> tuple[int, Mapping[str, str], bytes]:
         path = f"{self._profile.kv_service}/{method}"
         return self._kube.proxy(
             self._namespace, pod, self._profile.grpc_port, path, body, GRPC_WEB_HEADERS, retry=False
@@ -384,7 +385,7 @@ class WriteProbe:
                 stored_numbers[key_index] = parse_non_negative_int(value) or 0
         return stored_numbers
 
-    def _delete_probe_keys(self, key_indexes: t.Iterable[int]) -> None:
+    def _delete_probe_keys(self, key_indexes: Iterable[int]) -> None:
         for key_index in key_indexes:
             with contextlib.suppress(PcError):  # a leftover key is harmless
                 self._call_kv_service(

@@ -10,7 +10,7 @@ are therefore always known.
 from __future__ import annotations
 
 import itertools
-import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 
 TimeSpan = tuple[float, float]
@@ -117,7 +117,7 @@ class WriteLog:
             percentiles[name] = round(1000 * latencies[rank - 1], 1)
         return percentiles
 
-    def find_lost_writes(self, stored_numbers: t.Mapping[int, int]) -> dict[int, int]:
+    def find_lost_writes(self, stored_numbers: Mapping[int, int]) -> dict[int, int]:
         """Find the keys that lost an acknowledged write, and return the lost numbers by key index.
 
         :param stored_numbers: the number that each key contains now, by key index.
@@ -130,7 +130,7 @@ class WriteLog:
         return lost_writes
 
 
-def merge_overlapping_time_spans(spans: t.Iterable[TimeSpan]) -> list[TimeSpan]:
+def merge_overlapping_time_spans(spans: Iterable[TimeSpan]) -> list[TimeSpan]:
     """Return the (start, end) spans in order, with overlapping spans merged."""
     merged: list[TimeSpan] = []
     for start, end in sorted(spans):
@@ -141,7 +141,7 @@ def merge_overlapping_time_spans(spans: t.Iterable[TimeSpan]) -> list[TimeSpan]:
     return merged
 
 
-def count_seconds_covered_by_time_spans(spans: t.Sequence[TimeSpan], start: float, end: float) -> float:
+def count_seconds_covered_by_time_spans(spans: Sequence[TimeSpan], start: float, end: float) -> float:
     """Return how many seconds between ``start`` and ``end`` are covered by the time spans.
 
     The spans must not overlap each other.

@@ -8,6 +8,7 @@ import contextlib
 import ipaddress
 import json
 import typing as t
+from collections.abc import Collection, Iterable, Sequence
 
 from ..base.aliases import Object
 from ..base.errors import BadInput
@@ -59,7 +60,7 @@ FLANNEL_ANNOTATION = "flannel.alpha.coreos.com/backend-type"
 PEER_FIELDS = frozenset({"ipBlock", "namespaceSelector", "podSelector"})
 
 
-def parse_configured_sources(values: t.Iterable[object]) -> tuple[ApiServerSource, ...]:
+def parse_configured_sources(values: Iterable[object]) -> tuple[ApiServerSource, ...]:
     """Validate the option ``api_server_cidrs``, and return its entries as the API server will store them.
 
     :raises BadInput: an entry is neither an IP address, a CIDR nor a NetworkPolicy peer.
@@ -97,7 +98,7 @@ def _parse_network(text: str) -> ipaddress.IPv4Network | ipaddress.IPv6Network |
         return None
 
 
-def is_control_plane_node(node: Object, endpoint_cidrs: t.Collection[str] = ()) -> bool:
+def is_control_plane_node(node: Object, endpoint_cidrs: Collection[str] = ()) -> bool:
     """Return whether an API server runs on the node, judging by the node's labels and addresses."""
     labels = node.get("metadata", {}).get("labels") or {}
     return any(label in labels for label in CONTROL_PLANE_LABELS) or any(
@@ -105,7 +106,7 @@ def is_control_plane_node(node: Object, endpoint_cidrs: t.Collection[str] = ()) 
     )
 
 
-def list_control_plane_cidrs(nodes: t.Iterable[Object], endpoint_cidrs: t.Collection[str]) -> set[str]:
+def list_control_plane_cidrs(nodes: Iterable[Object], endpoint_cidrs: Collection[str]) -> set[str]:
     """Return the addresses from which the control plane's nodes connect to pods, as CIDRs of one address.
 
     On an overlay network, that is the address of the node's tunnel device and not the node's own address.
@@ -128,7 +129,7 @@ def _list_internal_addresses(node: Object) -> list[str]:
     return [entry.get("address", "") for entry in entries if entry.get("type") == "InternalIP"]
 
 
-def _format_host_cidrs(addresses: t.Iterable[str]) -> set[str]:
+def _format_host_cidrs(addresses: Iterable[str]) -> set[str]:
     """Return a CIDR for each single IP address. Other text is skipped, so no annotation can add a range."""
     cidrs = set()
     for address in addresses:
@@ -138,7 +139,7 @@ def _format_host_cidrs(addresses: t.Iterable[str]) -> set[str]:
     return cidrs
 
 
-def build_api_server_policy_peers(sources: t.Iterable[ApiServerSource]) -> list[Object]:
+def build_api_server_policy_peers(sources: Iterable[ApiServerSource]) -> list[Object]:
     """Return the NetworkPolicy peers that let the API server reach the pods.
 
     The peers are the given sources and the Konnectivity agents, which tunnel the API server's traffic on some
@@ -148,7 +149,7 @@ def build_api_server_policy_peers(sources: t.Iterable[ApiServerSource]) -> list[
     return [*peers, *(peer for peer in KONNECTIVITY_PEERS if peer not in peers)] if peers else []
 
 
-def build_source_annotations(sources: t.Sequence[ApiServerSource], is_configured: bool) -> dict[str, str]:
+def build_source_annotations(sources: Sequence[ApiServerSource], is_configured: bool) -> dict[str, str]:
     """Return the annotations that record which peers of a NetworkPolicy stand for the API server."""
     annotations = {}
     if cidrs := [source for source in sources if isinstance(source, str)]:
@@ -176,9 +177,7 @@ def _list_ingress_peers(policy: Object) -> list[Object]:
     return peers
 
 
-def find_api_server_policy_peers(
-    policy: Object, known_sources: t.Collection[ApiServerSource]
-) -> list[Object]:
+def find_api_server_policy_peers(policy: Object, known_sources: Collection[ApiServerSource]) -> list[Object]:
     """Return the ingress peers of a NetworkPolicy that admit the API server.
 
     These are the peers for Konnectivity and OpenShift, and the peers that ``known_sources`` or the policy's
@@ -206,13 +205,13 @@ def _has_discovered_addresses(policy: Object) -> bool:
     )
 
 
-def read_discovered_cidrs_if_current(policy: Object, endpoint_cidrs: t.Iterable[str]) -> set[str]:
+def read_discovered_cidrs_if_current(policy: Object, endpoint_cidrs: Iterable[str]) -> set[str]:
     """Return the policy's discovered addresses; empty if the API server has a new address since then."""
     recorded = set(read_recorded_cidrs(policy))
     return recorded if _has_discovered_addresses(policy) and recorded >= set(endpoint_cidrs) else set()
 
 
-def list_unadmitted_cidrs(policy: Object, current_sources: t.Iterable[ApiServerSource]) -> list[str]:
+def list_unadmitted_cidrs(policy: Object, current_sources: Iterable[ApiServerSource]) -> list[str]:
     """Return the API server's current addresses that a policy with discovered addresses does not admit.
 
     The list is empty for a policy whose sources the user set, because those need not be the API server's own
@@ -232,7 +231,7 @@ def list_unadmitted_cidrs(policy: Object, current_sources: t.Iterable[ApiServerS
     ]
 
 
-def add_current_sources(policy: Object, current_sources: t.Sequence[ApiServerSource]) -> Object:
+def add_current_sources(policy: Object, current_sources: Sequence[ApiServerSource]) -> Object:
     """Return a policy with discovered addresses that also admits the API server as it is now.
 
     The policy is returned unchanged if it admits all current addresses, or if the user set its sources.

@@ -12,6 +12,7 @@ import email.utils
 import re
 import time
 import typing as t
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from urllib.parse import urlencode
 
 from ..base.aliases import Object
@@ -65,7 +66,7 @@ class ObjectList(t.NamedTuple):
 class Kube:
     """A thread-safe client for the API server of one Kubernetes cluster."""
 
-    def __init__(self, auth: t.Mapping[str, t.Any], request_timeout: float = 5.0) -> None:
+    def __init__(self, auth: Mapping[str, t.Any], request_timeout: float = 5.0) -> None:
         """Open the connection.
 
         :param auth: kubernetes.core's connection options.
@@ -76,9 +77,9 @@ class Kube:
         self.pod_router = PodRouter(self._transport, self._send_through_proxy)
         self._clock_offset_seconds: float | None = None  # from the Date header of the first response
         # Adds the object defaults to everything that is created or applied, so that no caller can omit them.
-        self.inject_defaults: t.Callable[[Object], Object] = lambda obj: obj
+        self.inject_defaults: Callable[[Object], Object] = lambda obj: obj
         # Called with the kind and each object that ``get`` finds. The callback may raise.
-        self.on_object_read: t.Callable[[str, Object], None] = lambda kind, obj: None
+        self.on_object_read: Callable[[str, Object], None] = lambda kind, obj: None
 
     @property
     def request_count(self) -> int:
@@ -145,7 +146,7 @@ class Kube:
         label_selector: str = "",
         field_selector: str = "",
         first_page_size: int = PAGE_SIZE,
-    ) -> t.Iterator[ObjectList]:
+    ) -> Iterator[ObjectList]:
         """Yield a list in one or more pages. Each page is requested only when the caller asks for it.
 
         Each page has the full request timeout.
@@ -444,11 +445,11 @@ class Kube:
         port: int,
         path: str,
         body: bytes | None = None,
-        headers: t.Mapping[str, str] | None = None,
+        headers: Mapping[str, str] | None = None,
         max_bytes: int = 1 << 20,
         retry: bool = True,
         timeout_seconds: float | None = None,
-        sink: t.Callable[[bytes], None] | None = None,
+        sink: Callable[[bytes], None] | None = None,
     ) -> HttpResponse:
         """Send a request to a pod through the API server: a POST if there is a body, otherwise a GET.
 
@@ -595,8 +596,8 @@ def require_statefulset(kube: Kube, namespace: str, name: str) -> dict[str, t.An
 def check_configmaps_and_secrets_exist(
     kube: Kube,
     namespace: str,
-    references: t.Mapping[tuple[str, str], bool],
-    planned_objects: t.Iterable[Object] = (),
+    references: Mapping[tuple[str, str], bool],
+    planned_objects: Iterable[Object] = (),
     referrer: str = "the pod template",
 ) -> list[Refused]:
     """Return a failed precondition for each missing ConfigMap or Secret that a pod needs to start.

@@ -9,6 +9,7 @@ import os
 import re
 import shlex
 import typing as t
+from collections.abc import Iterable, Mapping
 
 from ..base.aliases import ReadOnlyDict
 from ..base.errors import PcError
@@ -60,7 +61,7 @@ def build_kubectl_prefix(options: ReadOnlyDict, env: ReadOnlyDict) -> str:
     config, _origin = auth.locate_kubeconfig(options, env)
     values = {name: auth.get_option(options, env, name) for name in FLAG_BY_OPTION}
     words = ["kubectl"]
-    if isinstance(config, t.Mapping):
+    if isinstance(config, Mapping):
         values |= {"host": values["host"] or _find_server_url(config, values["context"]), "context": ""}
     elif config == kubeconfig.CONTENT_PLACEHOLDER or kubeconfig.is_content(str(config)):
         words.append(f"--kubeconfig={KUBECONFIG_PLACEHOLDER}")
@@ -83,7 +84,7 @@ def build_kubectl_prefix(options: ReadOnlyDict, env: ReadOnlyDict) -> str:
     return shlex.join(words)
 
 
-def format_secret_patch_command(secret: str, namespace: str, keys: t.Iterable[str]) -> str:
+def format_secret_patch_command(secret: str, namespace: str, keys: Iterable[str]) -> str:
     """Return a kubectl command that sets these keys of a Secret and leaves its other keys unchanged."""
     patch = {"stringData": dict.fromkeys(keys, "VALUE")}
     return f"kubectl patch secret {secret} -n {namespace} -p '{json.dumps(patch, separators=(',', ':'))}'"

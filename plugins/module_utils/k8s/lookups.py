@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import ipaddress
-import typing as t
+from collections.abc import Iterable, Sequence
 
 from ..base.aliases import Object
 from ..base.errors import Forbidden, PcError, Refused
@@ -30,7 +30,7 @@ def list_api_server_cidrs(kube: Kube) -> tuple[str, ...]:
 
 
 def discover_api_server_sources(
-    kube: Kube, nodes: t.Iterable[Object] | None, current_policy: Object | None = None
+    kube: Kube, nodes: Iterable[Object] | None, current_policy: Object | None = None
 ) -> tuple[ApiServerSource, ...]:
     """Return the CIDRs and NetworkPolicy peers from which the API server's pod proxy connects.
 
@@ -63,7 +63,7 @@ def list_api_server_cidrs_if_allowed(kube: Kube) -> tuple[ApiServerSource, ...] 
     return None
 
 
-def read_cluster_domain(kube: Kube, nodes: t.Sequence[Object]) -> str:
+def read_cluster_domain(kube: Kube, nodes: Sequence[Object]) -> str:
     """Return the cluster's DNS domain, from the kubelet configuration of the first node.
 
     Return an empty string if the kubelet does not respond, or the user is not allowed to query it.

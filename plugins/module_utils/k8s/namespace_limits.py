@@ -8,6 +8,7 @@ import contextlib
 import math
 import re
 import typing as t
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from fractions import Fraction
 
 from ..base.aliases import Object
@@ -25,7 +26,7 @@ REJECTING_QUOTA_PATTERN = re.compile(
 )
 
 
-def fit_resources_to_limit_ranges(resources: Object, limit_ranges: t.Sequence[Object]) -> Object:
+def fit_resources_to_limit_ranges(resources: Object, limit_ranges: Sequence[Object]) -> Object:
     """Return a container's resources, adjusted as little as possible to satisfy every LimitRange.
 
     Even a small request can be rejected, either by ``min`` or by ``maxLimitRequestRatio``.
@@ -81,7 +82,7 @@ def _format_quantity(resource: str, amount: Fraction) -> str:
     return f"{units}m" if resource == "cpu" else str(units)
 
 
-def add_limit_range_defaults(pod: Object, limit_ranges: t.Sequence[Object]) -> Object:
+def add_limit_range_defaults(pod: Object, limit_ranges: Sequence[Object]) -> Object:
     """Return the pod with the requests and limits that admission gives to containers which omit them."""
     items = [item for each in limit_ranges for item in each["spec"].get("limits") or ()]
 
@@ -125,7 +126,7 @@ def compute_quota_needed_for_pod(pod: Object) -> QuotaDemand:
     return {name: value for name, value in demand.items() if value}
 
 
-def filter_applicable_quotas(quotas: t.Iterable[Object], pod_spec: Object | None = None) -> list[Object]:
+def filter_applicable_quotas(quotas: Iterable[Object], pod_spec: Object | None = None) -> list[Object]:
     """Return the ResourceQuotas that apply to this collection's PVCs, or to a pod with this spec.
 
     A quota with an unknown scope is omitted. The API server still enforces that quota.
@@ -179,8 +180,8 @@ def _has_cpu_or_memory_resources(container: Object) -> bool:
 
 
 def find_exceeded_quotas(
-    quotas: t.Iterable[Object], demand: QuotaDemand, pod_spec: Object | None = None
-) -> t.Iterator[tuple[str, Fraction]]:
+    quotas: Iterable[Object], demand: QuotaDemand, pod_spec: Object | None = None
+) -> Iterator[tuple[str, Fraction]]:
     """Yield a description and the demanded amount for each ResourceQuota limit that would be exceeded.
 
     The description has no full stop, so that the caller can continue the sentence.
@@ -208,15 +209,15 @@ class PodReplacement(t.NamedTuple):
 
     old: Object
     new: Object
-    stated_demand: t.Mapping[str, Fraction] = {}  # the API server's figures, which replace the computed ones
+    stated_demand: Mapping[str, Fraction] = {}  # the API server's figures, which replace the computed ones
 
 
 def find_quotas_blocking_replacements(
-    quotas: t.Iterable[Object],
-    replacements: t.Sequence[PodReplacement],
-    leaving_pods: t.Sequence[Object] = (),
+    quotas: Iterable[Object],
+    replacements: Sequence[PodReplacement],
+    leaving_pods: Sequence[Object] = (),
     is_in_place: bool = False,
-) -> t.Iterator[str]:
+) -> Iterator[str]:
     """Yield a description of each ResourceQuota limit that would reject a new pod after its old pod is gone.
 
     The pods are replaced one at a time. A quota that is already exceeded rejects even an unchanged pod.

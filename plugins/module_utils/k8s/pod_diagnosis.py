@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Mapping
 
 from ..base.aliases import Object
 from ..base.redact import format_safe_excerpt
@@ -132,7 +132,7 @@ def _diagnose_init_and_sidecar_containers(status: Object, member_status: Object)
 
 
 def _explain_unready_or_terminating_pod(
-    meta: Object, conditions: t.Mapping[str, Object], member_status: Object
+    meta: Object, conditions: Mapping[str, Object], member_status: Object
 ) -> str:
     """Return any other reason why a pod is not Ready or not yet deleted, or an empty string.
 

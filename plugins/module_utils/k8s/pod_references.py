@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable, Iterator
 
 from ..base.aliases import Object
 
@@ -28,7 +28,7 @@ def find_configmap_and_secret_references(template: Object) -> dict[KindAndName, 
     return is_required
 
 
-def _iter_volume_references(volumes: t.Iterable[Object]) -> t.Iterator[tuple[str, str, bool]]:
+def _iter_volume_references(volumes: Iterable[Object]) -> Iterator[tuple[str, str, bool]]:
     for volume in volumes:
         projected = (volume.get("projected") or {}).get("sources") or []
         for source in [volume, *projected]:
@@ -47,7 +47,7 @@ def _iter_volume_references(volumes: t.Iterable[Object]) -> t.Iterator[tuple[str
                 )
 
 
-def _iter_env_references(container: Object) -> t.Iterator[tuple[str, str, bool]]:
+def _iter_env_references(container: Object) -> Iterator[tuple[str, str, bool]]:
     sources = [variable.get("valueFrom") or {} for variable in container.get("env") or []]
     for source in [*sources, *(container.get("envFrom") or [])]:
         for kind, keys in (

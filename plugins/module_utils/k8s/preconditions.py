@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Callable
 
 from ..base.aliases import Object
 from ..base.errors import Conflict, FieldConflict
@@ -15,7 +15,7 @@ MAX_ATTEMPTS = 6
 
 
 def write_unless_edited(
-    kube: Kube, as_read: Object, body: Object, write: t.Callable[[Object], Object]
+    kube: Kube, as_read: Object, body: Object, write: Callable[[Object], Object]
 ) -> Object:
     """Call ``write`` with ``body`` and a resourceVersion as its precondition, and return the result.
 

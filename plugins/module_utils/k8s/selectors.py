@@ -4,16 +4,16 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Callable, Mapping
 
 from ..base.aliases import Object
 
 
-def matches_selector(selector: Object | None, labels: t.Mapping[str, str]) -> bool:
+def matches_selector(selector: Object | None, labels: Mapping[str, str]) -> bool:
     """Return whether the labels match a selector. None matches nothing, and an empty selector matches all."""
     if selector is None:
         return False
-    test_by_operator: dict[str, t.Callable[[str | None, list[str]], bool]] = {
+    test_by_operator: dict[str, Callable[[str | None, list[str]], bool]] = {
         "In": lambda value, values: value in values,
         "NotIn": lambda value, values: value not in values,
         "Exists": lambda value, values: value is not None,
@@ -38,7 +38,7 @@ SELECTOR_FIELD_BY_KIND = {
 }
 
 
-def has_non_matching_pod_selector(obj: Object, labels: t.Mapping[str, str]) -> bool:
+def has_non_matching_pod_selector(obj: Object, labels: Mapping[str, str]) -> bool:
     """Return whether a Service, PodDisruptionBudget or NetworkPolicy has a selector that misses the labels.
 
     For example, a user who migrates to a new cluster points the client Service at the new pods before

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Mapping
 from functools import partial
 
 from ..base.aliases import Object
@@ -39,7 +39,7 @@ def patch_without_restart(kube: Kube, statefulset: Object, patch: Object) -> Obj
 
 
 def set_annotations(
-    kube: Kube, namespace: str, name: str, annotations: t.Mapping[str, str | None], dry_run: bool
+    kube: Kube, namespace: str, name: str, annotations: Mapping[str, str | None], dry_run: bool
 ) -> bool:
     """Annotate a StatefulSet if it exists, and return whether that is a change. None removes a key."""
     statefulset = kube.get("StatefulSet", name, namespace)

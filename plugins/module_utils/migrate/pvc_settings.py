@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Sequence
 
 from ..base.aliases import Object
 from ..server import defaults, versions
@@ -12,7 +12,7 @@ from ..server.defaults import NODE_TIMEOUT_KEY, TOPIC_REPLICAS_KEY, Settings
 from ..server.profiles import Profile
 
 
-def infer_settings(profile: Profile, pvcs: t.Sequence[Object], image: str) -> Settings:
+def infer_settings(profile: Profile, pvcs: Sequence[Object], image: str) -> Settings:
     """Return the topic replica count and the node timeout of a cluster that an earlier release destroyed.
 
     They are the defaults of ``image``, which wrote the volumes, for a configuration with a ``[runtime]``

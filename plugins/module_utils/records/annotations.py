@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import hashlib
 import typing as t
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from ..base.aliases import Object
@@ -85,7 +86,7 @@ class TrialRecord:
     image: str
     inputs: t.Annotated[str, REQUIRED] = ""  # the two digests, or the agent's checksum and one digest
     # A duty's name, "together", "upgrade" or "rollback" -> what went wrong
-    failures: t.Annotated[t.Mapping[str, str], REQUIRED] = field(default_factory=dict)
+    failures: t.Annotated[Mapping[str, str], REQUIRED] = field(default_factory=dict)
 
     @property
     def text(self) -> str:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import typing as t
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
 from ..base.aliases import Object
@@ -66,10 +67,10 @@ class PvcSettings(CopyChoice):
     size: str
     class_name: t.Annotated[str, Key("class")] = ""
     mode: str
-    labels: t.Mapping[str, str]
+    labels: Mapping[str, str]
     guarded: bool = False  # the PVCs get the guard finalizer
     name_suffix: str = ""  # of the temporary PVCs; empty up to release 0.5.0
-    sizes: t.Mapping[int, str] = field(default_factory=dict)  # by ordinal, where storage allows only one size
+    sizes: Mapping[int, str] = field(default_factory=dict)  # by ordinal, where storage allows only one size
 
 
 @dataclass(frozen=True)
@@ -100,13 +101,13 @@ class RestoreJournal:
     replicas: MemberCount  # the replica count after the restore
     before: MemberCount | None  # the replica count before the restore; None if there was no StatefulSet
     like: PvcSettings  # of the members' new PVCs
-    old: t.Annotated[t.Mapping[int, OriginalPvc], REQUIRED] = field(default_factory=dict)
+    old: t.Annotated[Mapping[int, OriginalPvc], REQUIRED] = field(default_factory=dict)
     # The original NetworkPolicy; empty if there was none.
     policy: t.Annotated[Object, REQUIRED] = field(default_factory=dict)
     # ordinal -> the restored volume, once all of its files are verified
-    new: t.Annotated[t.Mapping[int, str], REQUIRED] = field(default_factory=dict)
+    new: t.Annotated[Mapping[int, str], REQUIRED] = field(default_factory=dict)
     # raft group -> the highest log index that an original member reported before it was stopped
-    newest: t.Annotated[t.Mapping[str, int], REQUIRED] = field(default_factory=dict)
+    newest: t.Annotated[Mapping[str, int], REQUIRED] = field(default_factory=dict)
     # The original members may be stopped, so ``old`` and ``before`` are final.
     stopped: t.Annotated[bool, REQUIRED] = False
     back: t.Annotated[bool, REQUIRED] = False  # a rollback has started

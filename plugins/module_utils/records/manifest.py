@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 
@@ -61,11 +62,11 @@ class RaftGroup:
 
     term: int
     voters: list[list[int]]
-    nodes: t.Mapping[int, str]  # raft ID -> address
+    nodes: Mapping[int, str]  # raft ID -> address
     leader: int | None = None
     committed: int | None = None
     last_log: int | None = None
-    members: t.Mapping[int, RaftMember] = field(default_factory=dict)  # by ordinal
+    members: Mapping[int, RaftMember] = field(default_factory=dict)  # by ordinal
 
 
 @dataclass(frozen=True)
@@ -83,7 +84,7 @@ class RecordSummary:
     group: str
     # The log entries that may still change the records. Release 0.2.0 could store -1 for a single member.
     unapplied: t.Annotated[int, lambda count: max(0, count)]
-    records: t.Mapping[str, tuple[int, str]]  # see ``server.content.RecordDigest``
+    records: Mapping[str, tuple[int, str]]  # see ``server.content.RecordDigest``
     session_cutoff: int = 0  # the digest omits the sessions that expire by this Unix time
 
 
@@ -94,7 +95,7 @@ class LastLogIndexBounds(t.NamedTuple):
     at_most: int
 
 
-LogEndsByGroup: t.TypeAlias = t.Mapping[str, LastLogIndexBounds]  # by raft group
+LogEndsByGroup: t.TypeAlias = Mapping[str, LastLogIndexBounds]  # by raft group
 
 
 @dataclass(frozen=True)
@@ -105,14 +106,14 @@ class RestoreLayout:
     """
 
     # The ordinal of the restored member -> the ordinal of the copied member
-    copy_of: t.Annotated[t.Mapping[int, int], REQUIRED] = field(default_factory=dict)
+    copy_of: t.Annotated[Mapping[int, int], REQUIRED] = field(default_factory=dict)
     start_first: t.Annotated[tuple[int, ...], REQUIRED] = ()  # consecutive; empty if any start order is safe
     longest: t.Annotated[LogEndsByGroup, REQUIRED] = field(default_factory=dict)  # of the copies in use
     problems: t.Annotated[tuple[str, ...], REQUIRED] = ()  # why some members do not get their own copy
     # With these three, a restore can choose another layout if a copy is lost.
-    log_ends: t.Mapping[int, LogEndsByGroup] = field(default_factory=dict)
+    log_ends: Mapping[int, LogEndsByGroup] = field(default_factory=dict)
     caught_up: tuple[int, ...] = ()
-    leaders: t.Mapping[str, int] = field(default_factory=dict)
+    leaders: Mapping[str, int] = field(default_factory=dict)
 
     @property
     def members_without_own_copy(self) -> list[int]:
@@ -156,10 +157,10 @@ class SavedBroker:
 
     name: str
     config: str
-    resources: t.Mapping[str, Object]
+    resources: Mapping[str, Object]
     tls_secret: str
     service_type: str
-    policy: t.Mapping[str, t.Any]
+    policy: Mapping[str, t.Any]
 
 
 @dataclass(frozen=True)
@@ -215,7 +216,7 @@ class SavedStorageClass:
 
     name: str
     provisioner: str
-    parameters: t.Mapping[str, str]
+    parameters: Mapping[str, str]
     reclaim_policy: str
     binding_mode: str
     expandable: bool
@@ -249,12 +250,12 @@ class Manifest(Volume):
     method: str
     level: int  # how far the backup was verified
     cluster: SourceCluster
-    groups: t.Mapping[str, RaftGroup]  # before the copy
-    fence: t.Mapping[str, int]  # by raft group, the commit index when the backup started
+    groups: Mapping[str, RaftGroup]  # before the copy
+    fence: Mapping[str, int]  # by raft group, the commit index when the backup started
     # What a restore into an empty namespace must recreate. A restore adds Secrets to its own copy.
     objects: t.Annotated[list[Object], _check_objects] = field(repr=False)
-    after: t.Mapping[str, RaftGroup] = field(default_factory=dict)
-    tools: t.Mapping[str, str] = field(default_factory=dict)
+    after: Mapping[str, RaftGroup] = field(default_factory=dict)
+    tools: Mapping[str, str] = field(default_factory=dict)
     canary: Marker | None = None  # None if the cluster could not accept writes
     content: RecordSummary | None = None  # None if the records were not counted
     lineage: Lineage | None = None  # neither ``recover`` nor the releases up to 0.2.0 store one
@@ -272,7 +273,7 @@ class Manifest(Volume):
     difference: Difference | None = None  # None if the members' records agreed
     broker: SavedBroker | None = None  # None unless the backup has the broker's volume
     broker_service: t.Annotated[t.Any, _drop_damaged_service] = field(default_factory=dict)
-    broker_offsets: t.Mapping[str, int] = field(default_factory=dict)  # where some shards ended, by name
+    broker_offsets: Mapping[str, int] = field(default_factory=dict)  # where some shards ended, by name
     broker_omitted: str | None = None  # why the broker's volume could not be copied
     broker_failed: bool = False  # the omitted broker was serving
     moved: bool = False  # a move had stopped the broker, so the backup has its last message

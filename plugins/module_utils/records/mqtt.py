@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import typing as t
 import zlib
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from ..base.untrusted import between, try_parse_record
@@ -14,7 +15,7 @@ from .formats import serialize_record
 
 MAX_LEDGER_BYTES = 64 << 20
 
-Users: t.TypeAlias = t.Mapping[str, User]
+Users: t.TypeAlias = Mapping[str, User]
 
 
 @dataclass(frozen=True)

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import typing as t
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from ..base.aliases import Object
@@ -66,7 +67,7 @@ def serialize_recreation(record: Recreation) -> dict[str, str]:
     }
 
 
-def parse_recreation(data: t.Mapping[str, str]) -> Recreation:
+def parse_recreation(data: Mapping[str, str]) -> Recreation:
     """Return the record in the ConfigMap's data.
 
     :raises ValueError: the data is damaged.

@@ -14,6 +14,7 @@ import hmac
 import json
 import typing as t
 import zlib
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 
@@ -162,7 +163,7 @@ def sign_fields(fields: Object, key: bytes) -> SignedManifest:
     return SignedManifest(fields, Signature(digest, compute_hmac(text, key), compute_key_id(key)))
 
 
-def parse_manifest_files(files: t.Mapping[str, str]) -> SignedManifest:
+def parse_manifest_files(files: Mapping[str, str]) -> SignedManifest:
     """Return what the stored files contain. ``find_problem`` reports any damage."""
     fields = try_parse_record(Object, files.get(MANIFEST_FILE))
     signature = try_parse_record(Signature, files.get(SIGNATURE_FILE))
@@ -215,7 +216,7 @@ def read_restore_test_time(text: str, backup_id: str, signing_keys: SigningKeys 
     return ""
 
 
-def compress_for_annotation(files: t.Mapping[str, str]) -> str:
+def compress_for_annotation(files: Mapping[str, str]) -> str:
     """Return the manifest files as base64-encoded, gzipped JSON, for storage in an annotation."""
     text = json.dumps(files, sort_keys=True)
     return base64.b64encode(gzip.compress(text.encode(), mtime=0)).decode()

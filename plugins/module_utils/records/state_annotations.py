@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from ..base.errors import Refused, end_sentence
@@ -119,7 +120,7 @@ class ReplacementRecord:
     node: str = ""  # the node that ran the member's pod
     seed: str = ""  # name of the cloned volume
     seeds: int = 0  # number of clones created so far
-    marks: t.Mapping[str, int] = field(default_factory=dict)  # raft group -> last log index in the clone
+    marks: Mapping[str, int] = field(default_factory=dict)  # raft group -> last log index in the clone
     source: int | None = None  # the member that a release up to 0.6.0 stopped for cloning; see ``migrate``
     discard_messages: bool = False  # the run that started this attempt accepted the loss of messages
 
@@ -141,7 +142,7 @@ def serialize_record_for_annotation(
 
 
 def read_record_from_annotation(
-    record_type: type[RecordT], annotations: t.Mapping[str, str], key: str
+    record_type: type[RecordT], annotations: Mapping[str, str], key: str
 ) -> RecordT | None:
     """Parse the JSON in the annotation ``key`` into an instance of ``record_type``.
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import hashlib
 import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ..base.untrusted import Key
@@ -29,7 +30,7 @@ class FileSummary:
     tree: str
 
 
-def summarize_files(files: t.Sequence[HashedFile]) -> FileSummary:
+def summarize_files(files: Sequence[HashedFile]) -> FileSummary:
     """Return the summary of these files, in whichever order they are listed."""
     lines = (f"{file.sha256} {file.size} {file.path}" for file in sorted(files, key=lambda file: file.path))
     return FileSummary(len(files), hashlib.sha256("\n".join(lines).encode()).hexdigest())
@@ -61,7 +62,7 @@ class Location:
     handle: str = ""
     driver: str = ""  # the only CSI driver that can create volumes from the copy
     size: int = 0  # the minimum volume size in bytes
-    node: t.Mapping[str, str] = field(default_factory=dict)  # the label of the only node that has the copy
+    node: Mapping[str, str] = field(default_factory=dict)  # the label of the only node that has the copy
     repository: str = ""  # from which Jobs read the copy
     snapshot: str = ""  # the ID of the restic snapshot
 
@@ -80,7 +81,7 @@ class OpenedGroup:
 class StoredCopy:
     """The part of a ``Volume`` that says where the copy is. It can be read without the rest."""
 
-    data: t.Mapping[str, Location]  # one entry, under the backup method's name
+    data: Mapping[str, Location]  # one entry, under the backup method's name
 
     @property
     def storage_method(self) -> str:
@@ -102,15 +103,15 @@ class Volume(StoredCopy):
     bytes: int  # of all files
     tree: str = ""  # see ``FileSummary``; of all files
     unlisted: FileSummary | None = None  # of the files that ``files`` leaves out
-    opened: t.Mapping[str, OpenedGroup] | None = None  # by raft group; None if no server opened the copy
+    opened: Mapping[str, OpenedGroup] | None = None  # by raft group; None if no server opened the copy
     grade: str = ""
 
 
 def build_volume(
     source: SourcePvc,
-    data: t.Mapping[str, Location],
+    data: Mapping[str, Location],
     files: tuple[HashedFile, ...],
-    opened: t.Mapping[str, OpenedGroup] | None,
+    opened: Mapping[str, OpenedGroup] | None,
     grade: str,
 ) -> Volume:
     """Return the description of a copy that has these files."""
@@ -119,7 +120,7 @@ def build_volume(
 
 
 def list_file_differences(
-    listed: t.Iterable[HashedFile], files: t.Sequence[HashedFile], unlisted: FileSummary | None = None
+    listed: Iterable[HashedFile], files: Sequence[HashedFile], unlisted: FileSummary | None = None
 ) -> list[str]:
     """Return one phrase for each file that is missing, changed or not listed.
 

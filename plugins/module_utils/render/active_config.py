@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import functools
-import typing as t
+from collections.abc import Callable, Iterable
 
 from ..base.aliases import Object
 from ..base.errors import Refused, retry_on_conflict
@@ -22,8 +22,8 @@ def read_member_configs(
     kube: Kube,
     profile: Profile,
     namespace: str,
-    pods: t.Iterable[Object],
-    pending_config_maps: t.Iterable[Object] = (),
+    pods: Iterable[Object],
+    pending_config_maps: Iterable[Object] = (),
 ) -> tuple[MemberConfig, ...]:
     """Return the configuration of each pod or pod template.
 
@@ -99,7 +99,7 @@ class TemplateChange:
         profile: Profile,
         statefulset: Object,
         template: Object,
-        pending_config_maps: t.Iterable[Object] = (),
+        pending_config_maps: Iterable[Object] = (),
     ) -> None:
         """Read the current settings and the settings of the new template.
 
@@ -173,7 +173,7 @@ def _update_policy_engine_ports(
     kube: Kube,
     profile: Profile,
     sts_metadata: Object,
-    choose_ports: t.Callable[[list[int]], set[int]],
+    choose_ports: Callable[[list[int]], set[int]],
     dry_run: bool,
 ) -> bool:
     """Update the engine ports of the cluster's NetworkPolicy; return whether they changed.

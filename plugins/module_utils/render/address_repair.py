@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable
 
 from ..base.aliases import Log, Object
 from ..base.errors import Refused, raise_first
@@ -35,7 +35,7 @@ class AddressRepair:
         headless = self._kube.get("Service", cluster.headless_service_name, cluster.namespace)
         return member_services.has_no_selector(headless)
 
-    def check(self, to_recreate: t.Iterable[Object] = ()) -> list[Refused]:
+    def check(self, to_recreate: Iterable[Object] = ()) -> list[Refused]:
         """Return why a repair that is needed would fail; otherwise an empty list.
 
         :param to_recreate: the objects that a restore takes from its backup.

@@ -17,7 +17,7 @@ import copy
 import hashlib
 import hmac
 import re
-import typing as t
+from collections.abc import Callable, Container, Iterable, Mapping
 from dataclasses import dataclass, field
 
 from ..base.aliases import Object
@@ -109,7 +109,7 @@ def validate_secret_name(cluster: ClusterSpec, secret_name: str) -> None:
         )
 
 
-def reject_credentials_in_env(profile: Profile, env_names: t.Iterable[str]) -> None:
+def reject_credentials_in_env(profile: Profile, env_names: Iterable[str]) -> None:
     """Reject user-defined environment variables that set the administrator credentials.
 
     :raises BadInput: a variable would override the Secret and expose a credential in the pod template.
@@ -259,7 +259,7 @@ def recover_secret_from_copy(cluster: ClusterSpec, secret_copy: Object) -> Objec
     )
 
 
-def build_secret(cluster: ClusterSpec, name: str, values: t.Mapping[str, str]) -> Object:
+def build_secret(cluster: ClusterSpec, name: str, values: Mapping[str, str]) -> Object:
     """Return a Secret with the cluster's labels."""
     data = {}
     for key, value in values.items():
@@ -301,7 +301,7 @@ def has_mqtt_password(template: Object) -> bool:
     )
 
 
-def reads_credentials_from_env(profile: Profile, files: t.Mapping[str, str]) -> bool:
+def reads_credentials_from_env(profile: Profile, files: Mapping[str, str]) -> bool:
     """Return whether the configuration takes the administrator credentials from environment variables.
 
     Return False for a configuration that was rendered by an older release of this collection.
@@ -379,7 +379,7 @@ HASH_PLACEHOLDER = "<hash>"
 
 
 def build_required_secrets(
-    cluster: ClusterSpec, admin_secret: AdminSecret | None, files: t.Mapping[str, str]
+    cluster: ClusterSpec, admin_secret: AdminSecret | None, files: Mapping[str, str]
 ) -> list[Object]:
     """Return the Secrets to create so that the members get their administrator credentials.
 
@@ -395,7 +395,7 @@ def build_required_secrets(
 
 
 def get_secret_name_for_template(
-    cluster: ClusterSpec, admin_secret: AdminSecret | None, files: t.Mapping[str, str]
+    cluster: ClusterSpec, admin_secret: AdminSecret | None, files: Mapping[str, str]
 ) -> str:
     """Return the name of the immutable credentials Secret that the pod template must reference.
 
@@ -407,7 +407,7 @@ def get_secret_name_for_template(
 
 def make_secret_hash_redactor(
     cluster: ClusterSpec, admin_secret: AdminSecret | None, check_mode: bool
-) -> t.Callable[[str], str]:
+) -> Callable[[str], str]:
     """Return a function that hides the hash in the immutable Secret's name, for check mode output.
 
     Newly generated credentials are random, so their hash would differ in every check mode run. The function
@@ -420,7 +420,7 @@ def make_secret_hash_redactor(
     return lambda text: text.replace(name, f"{cluster.name}-admin-{HASH_PLACEHOLDER}")
 
 
-def build_admin_secret_summary(admin_secret: AdminSecret | None, kinds: t.Container[str]) -> Object:
+def build_admin_secret_summary(admin_secret: AdminSecret | None, kinds: Container[str]) -> Object:
     """Return the ``admin_secret`` entry of the module result.
 
     The entry has the Secret's name and says whether the credentials were newly generated. It is empty if this

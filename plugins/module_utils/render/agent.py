@@ -9,7 +9,7 @@ an account that may only edit ConfigMaps cannot run code in the pod.
 from __future__ import annotations
 
 import copy
-import typing as t
+from collections.abc import Sequence
 
 from ..agent.settings import Settings
 from ..base.aliases import Object
@@ -132,7 +132,7 @@ def _get_variable(spec: Object, name: str) -> str:
     return values.get(name) or ""
 
 
-def _has_code_for(spec: Object, duties: t.Sequence[str]) -> bool:
+def _has_code_for(spec: Object, duties: Sequence[str]) -> bool:
     """Return whether a pod's agent has exactly the code that this release packs for these duties."""
     are_known = {*duties} <= {*MEMBER_DUTIES, *BROKER_DUTIES}
     return are_known and _get_variable(spec, _DIGEST_VARIABLE) == agent_code.compute_digest(duties)

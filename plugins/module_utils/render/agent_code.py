@@ -10,8 +10,8 @@ import functools
 import hashlib
 import pkgutil
 import tokenize
-import typing as t
 import zlib
+from collections.abc import Iterable, Iterator
 
 _ROOT = __name__.rsplit(".", 2)[0]
 _INSTALLER, _MAIN = "agent.install", "agent.main"
@@ -26,12 +26,12 @@ UNPACK_PROGRAM = (
 )
 
 
-def compute_digest(duties: t.Iterable[str]) -> str:
+def compute_digest(duties: Iterable[str]) -> str:
     """Return what identifies the code for these duties. Unlike ``pack``, it ignores zlib."""
     return hashlib.sha256(_join(_read_sources(duties))).hexdigest()[:16]
 
 
-def pack(duties: t.Iterable[str]) -> dict[str, str]:
+def pack(duties: Iterable[str]) -> dict[str, str]:
     """Return the variables with the code that these duties need. It is in Base64, which nothing expands."""
     stripped = {module: remove_prose(text) for module, text in _read_sources(duties).items()}
     code = base64.b64encode(zlib.compress(_join(stripped), 9)).decode()
@@ -61,7 +61,7 @@ def _join(sources: dict[str, str]) -> bytes:
     return "\0".join(part for item in sources.items() for part in item).encode()
 
 
-def _read_sources(duties: t.Iterable[str]) -> dict[str, str]:
+def _read_sources(duties: Iterable[str]) -> dict[str, str]:
     """Return the installer, the entry, the duties and all files that they import, by module name."""
     sources: dict[str, str] = {}
     modules = [_INSTALLER, _MAIN, *(f"agent.duties.{name.replace('-', '_')}" for name in sorted(duties))]
@@ -97,7 +97,7 @@ def _list_imports(module: str) -> tuple[str, ...]:
     return tuple(imported)
 
 
-def _walk_statements(node: ast.AST) -> t.Iterator[ast.AST]:
+def _walk_statements(node: ast.AST) -> Iterator[ast.AST]:
     """Yield what ``ast.walk`` does, but skip the expressions, which take most of its time."""
     yield node
     for child in ast.iter_child_nodes(node):

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterator
 from dataclasses import dataclass
 
 from ..base.aliases import Object
@@ -34,7 +34,7 @@ class ObjectChange:
         )
 
 
-def iter_changed_paths(path: str, old: object, new: object) -> t.Iterator[str]:
+def iter_changed_paths(path: str, old: object, new: object) -> Iterator[str]:
     """Yield the paths at which two nested structures differ, such as ``spec.containers[0].image``."""
     if isinstance(old, dict) and isinstance(new, dict):
         for key in sorted(old.keys() | new.keys()):

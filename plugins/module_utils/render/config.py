@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import difflib
 import typing as t
+from collections.abc import Container, Iterable, Iterator, Mapping
 
 from ..base.aliases import Object, Options
 from ..base.errors import BadInput
@@ -43,7 +44,7 @@ def render_config_files(
     settings: Settings | None = None,
     uses_dns_names: bool | None = None,
     generates_mqtt_password: bool = False,
-    tuned_paths: t.Iterable[str] = (),
+    tuned_paths: Iterable[str] = (),
 ) -> dict[str, str]:
     """Render the server's configuration files, and return their content by file name.
 
@@ -81,17 +82,17 @@ def render_config_files(
     return {profile.config_file: text, **render_logger_config(profile, level)}
 
 
-def reads_mqtt_password_from_env(profile: Profile, files: t.Mapping[str, str]) -> bool:
+def reads_mqtt_password_from_env(profile: Profile, files: Mapping[str, str]) -> bool:
     """Return whether the configuration has a placeholder for the generated MQTT password."""
     return get_by_dotted_path(parse_config(profile, files), admin_credentials.MQTT_PASSWORD_PATH) is False
 
 
-def sets_key(profile: Profile, path: str, files: t.Mapping[str, str]) -> bool:
+def sets_key(profile: Profile, path: str, files: Mapping[str, str]) -> bool:
     """Return whether the configuration sets a key such as ``table.key``."""
     return get_by_dotted_path(parse_config(profile, files), path) is not None
 
 
-def check_timer_queues(profile: Profile, files: t.Mapping[str, str]) -> list[Reason]:
+def check_timer_queues(profile: Profile, files: Mapping[str, str]) -> list[Reason]:
     """Return a warning if the members have RobustMQ's default number of timer queues."""
     if profile.config_file not in files or sets_key(profile, TIMER_QUEUES_PATH, files):
         return []
@@ -205,7 +206,7 @@ def _reject_admin_credentials(path: str, overrides: Options, profile: Profile) -
     """
     admin_table = overrides.get("admin")
     for key in profile.admin_credential_env_vars:
-        if isinstance(admin_table, t.Mapping) and key in admin_table:
+        if isinstance(admin_table, Mapping) and key in admin_table:
             hint = (
                 "Put the credentials into a Secret with the keys username, password and jwt_secret. Set"
                 " ``pc_admin_secret`` (module option ``admin_secret``) to that Secret's name."
@@ -235,7 +236,7 @@ def _reject_default_mqtt_password(merged: Options, profile: Profile) -> None:
         )
 
 
-def has_logs_on_data_volume(profile: Profile, files: t.Mapping[str, str]) -> bool:
+def has_logs_on_data_volume(profile: Profile, files: Mapping[str, str]) -> bool:
     """Return whether the configuration uses this collection's logger file and logs to the data volume.
 
     If so, the server writes nothing outside that volume.
@@ -282,15 +283,15 @@ def list_ignored_toml_tables(profile: Profile, config: Options) -> list[str]:
 
 
 def _iter_unsupported_keys(
-    path: str, config: Options, keys: t.Mapping[str, t.Any], version: Version | None
-) -> t.Iterator[str]:
+    path: str, config: Options, keys: Mapping[str, t.Any], version: Version | None
+) -> Iterator[str]:
     for name, value in config.items():
         if name not in keys:
             continue
         key = server_keys.to_config_key(keys[name])
         if not key.is_supported_by(version):
             yield f"{path}{name} ({key.describe_supported_versions()})"
-        elif isinstance(key.value_type, t.Mapping) and isinstance(value, t.Mapping):
+        elif isinstance(key.value_type, Mapping) and isinstance(value, Mapping):
             yield from _iter_unsupported_keys(f"{path}{name}.", value, key.value_type, version)
 
 
@@ -312,7 +313,7 @@ MANAGED_KEY_HINT = "Remove the setting. The collection derives it from the clust
 _PER_MEMBER_KEYS = ("broker_id", "node.node_id")
 
 
-def validate_user_env(profile: Profile, env_names: t.Iterable[str]) -> None:
+def validate_user_env(profile: Profile, env_names: Iterable[str]) -> None:
     """Validate the names of the user's environment variables.
 
     :raises BadInput: a variable would expose a credential, override a setting that the collection manages, or
@@ -337,7 +338,7 @@ def validate_user_env(profile: Profile, env_names: t.Iterable[str]) -> None:
 def _reject_managed_key_overrides(overrides: Options, base: Options) -> None:
     for path in (*_MANAGED_KEYS, *_PER_MEMBER_KEYS):
         required, override = get_by_dotted_path(base, path), get_by_dotted_path(overrides, path)
-        if isinstance(override, t.Mapping):  # raft ids are numbers in YAML, but TOML keys are strings
+        if isinstance(override, Mapping):  # raft ids are numbers in YAML, but TOML keys are strings
             override = {str(key): value for key, value in override.items()}
         is_managed = required is not None or path in _PER_MEMBER_KEYS
         if is_managed and override is not None and override != required:
@@ -364,12 +365,12 @@ def get_by_dotted_path(config: Options, path: str) -> t.Any:
     """Return the value of a key such as ``table.key``, or None if it is not set."""
     value: t.Any = config
     for name in path.split("."):
-        value = value.get(name) if isinstance(value, t.Mapping) else None
+        value = value.get(name) if isinstance(value, Mapping) else None
     return value
 
 
 def validate_keys_and_types(
-    path: str, values: Options, keys: t.Mapping[str, t.Any], version: Version | None
+    path: str, values: Options, keys: Mapping[str, t.Any], version: Version | None
 ) -> None:
     """Raise BadInput for a key that the server does not have, or for a value of the wrong type."""
     for name, value in values.items():
@@ -393,8 +394,8 @@ def validate_keys_and_types(
                 hint,
                 "config_other_version",
             )
-        if isinstance(key.value_type, t.Mapping):
-            if not isinstance(value, t.Mapping):
+        if isinstance(key.value_type, Mapping):
+            if not isinstance(value, Mapping):
                 raise BadInput(
                     key_path,
                     value,
@@ -417,7 +418,7 @@ def validate_keys_and_types(
 def _describe_type_mismatch(value: object, value_type: t.Any) -> str:
     """Return a description of the expected type if the value has another type; empty if it matches."""
     if value_type is FREE_FORM_TABLE:
-        return "" if isinstance(value, t.Mapping) else "a dictionary"
+        return "" if isinstance(value, Mapping) else "a dictionary"
     if value_type is STRING_LIST:
         fits = isinstance(value, list) and all(isinstance(item, str) for item in value)
         return "" if fits else "a list of strings"
@@ -439,23 +440,23 @@ def deep_merge(base: dict[str, t.Any], overrides: Options) -> dict[str, t.Any]:
         existing = merged.get(key)
         merged[key] = (
             deep_merge(existing, value)
-            if isinstance(existing, dict) and isinstance(value, t.Mapping)
+            if isinstance(existing, dict) and isinstance(value, Mapping)
             else value
         )
     return merged
 
 
-def suggest_closest_name(name: str, known_names: t.Iterable[str]) -> str:
+def suggest_closest_name(name: str, known_names: Iterable[str]) -> str:
     """Return a hint that suggests the most similar known name, or lists all names if none is similar."""
     matches = difflib.get_close_matches(name, list(known_names), n=1)
     return f"Did you mean {matches[0]}?" if matches else f"Use one of: {', '.join(sorted(known_names))}."
 
 
 def list_unreferenced_config_copies(
-    objects: t.Iterable[Object],
+    objects: Iterable[Object],
     cluster_name: str,
-    templates: t.Iterable[Object],
-    current: t.Container[KindAndName],
+    templates: Iterable[Object],
+    current: Container[KindAndName],
 ) -> list[Object]:
     """Return the immutable ConfigMap and Secret copies that can be deleted.
 
@@ -483,7 +484,7 @@ def parse_peer_addresses(profile: Profile, config_map: Object | None) -> dict[st
 
 
 def replace_peer_addresses(
-    profile: Profile, files: t.Mapping[str, str], addresses: t.Mapping[str, str]
+    profile: Profile, files: Mapping[str, str], addresses: Mapping[str, str]
 ) -> dict[str, str]:
     """Return the configuration files with their existing peer list replaced by ``addresses``."""
     config = toml.parse(files[profile.config_file])

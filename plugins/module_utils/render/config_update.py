@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping
 
 from ..base import errors
 from ..base.aliases import Object, Options
@@ -18,7 +19,7 @@ from .settings import ClusterSpec
 
 
 def has_config_values(
-    spec: ClusterSpec, data: t.Mapping[str, str], overrides: Options, log_level: str, version: Version | None
+    spec: ClusterSpec, data: Mapping[str, str], overrides: Options, log_level: str, version: Version | None
 ) -> bool:
     """Return whether a ConfigMap's data already has the requested settings and log level.
 
@@ -36,7 +37,7 @@ def has_config_values(
 
 def build_config_maps(
     spec: ClusterSpec,
-    data: t.Mapping[str, str],
+    data: Mapping[str, str],
     overrides: Options,
     log_level: str,
     version: Version | None,
@@ -87,7 +88,7 @@ def find_settings_to_preserve(
     return {path: value for path, value in before.items() if after[path] != value and path not in overridden}
 
 
-def parse_server_config(spec: ClusterSpec, data: t.Mapping[str, str]) -> dict[str, t.Any]:
+def parse_server_config(spec: ClusterSpec, data: Mapping[str, str]) -> dict[str, t.Any]:
     """Return the parsed server configuration from a ConfigMap's data.
 
     :raises BadInput: the configuration file is not valid TOML.

@@ -8,7 +8,7 @@ A StorageClass is immutable, and the driver rejects a parameter only when the fi
 from __future__ import annotations
 
 import re
-import typing as t
+from collections.abc import Mapping
 
 from ..base.errors import BadInput
 from ..base.untrusted import parse_non_negative_int
@@ -48,7 +48,7 @@ CASE_SENSITIVE_KEY_PATTERN = re.compile(
 )
 
 
-def normalize_keys(provisioner: str, parameters: t.Mapping[str, str]) -> dict[str, str]:
+def normalize_keys(provisioner: str, parameters: Mapping[str, str]) -> dict[str, str]:
     """Return the parameters with each key that the driver reads in any case in its documented spelling."""
     spellings = {name.lower(): name for name in _list_names(provisioner)}
     return {spellings.get(key.lower(), key): value for key, value in parameters.items()}
@@ -58,7 +58,7 @@ def _list_names(provisioner: str) -> set[str]:
     return NAMES | IN_TREE_NAMES if provisioner == IN_TREE_PROVISIONER else NAMES
 
 
-def validate(provisioner: str, parameters: t.Mapping[str, str]) -> None:
+def validate(provisioner: str, parameters: Mapping[str, str]) -> None:
     """Check that the driver would create volumes with these parameters, and would not ignore any.
 
     :raises BadInput: a key or a value is invalid.
@@ -77,7 +77,7 @@ def validate(provisioner: str, parameters: t.Mapping[str, str]) -> None:
         raise _build_error(".iopsPerGB", normalized["iopsPerGB"], problem, "Remove either iops or iopsPerGB.")
 
 
-def _validate_values(parameters: t.Mapping[str, str]) -> None:
+def _validate_values(parameters: Mapping[str, str]) -> None:
     volume_type = parameters.get("type", "gp3")
     if volume_type not in VOLUME_TYPES:
         hint = suggest_closest_name(volume_type, VOLUME_TYPES)

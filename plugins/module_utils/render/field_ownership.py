@@ -16,7 +16,7 @@ annotation lists the leftovers for the next upgrade, which does not see all opti
 from __future__ import annotations
 
 import json
-import typing as t
+from collections.abc import Container, Iterable
 
 from ..base.aliases import Object
 from ..base.untrusted import try_parse_record
@@ -55,7 +55,7 @@ def has_deployed_template(statefulset: Object) -> bool:
     return bool(selector) and all(format_path(("labels", key)) in declared for key in selector)
 
 
-def format_field_names(names: t.Iterable[str]) -> str | None:
+def format_field_names(names: Iterable[str]) -> str | None:
     """Return the value for one of the two annotations; None if there are no names."""
     ordered = sorted(set(names))
     return json.dumps(ordered, separators=(",", ":")) if ordered else None
@@ -171,7 +171,7 @@ def _parse_field_key(parent_key: str, text: str) -> str:
     return format_item_key(parent_key, item) if parent_key in ITEM_KEYS else str(item.get("name", ""))
 
 
-def remove_undeclared_metadata(obj: Object, current: Object, names: t.Container[str]) -> Object:
+def remove_undeclared_metadata(obj: Object, current: Object, names: Container[str]) -> Object:
     """Return the object without the named labels and annotations, except those that another manager owns.
 
     :param current: the object as it is stored, whose ``managedFields`` show the owners.

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import itertools
 import typing as t
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
 from ..base.aliases import Object
 from ..base.errors import Refused
@@ -35,8 +36,8 @@ class LeftoverVolume(t.NamedTuple):
 
 def find_leftover_volumes(
     cluster: ClusterSpec,
-    existing_pvc_names: t.Container[str],
-    volumes: t.Iterable[Object],
+    existing_pvc_names: Container[str],
+    volumes: Iterable[Object],
     include_given_up: bool = False,
 ) -> dict[str, LeftoverVolume]:
     """Return the PersistentVolume that each deleted member PVC left behind, by PVC name.
@@ -74,7 +75,7 @@ def find_leftover_volumes(
     }
 
 
-def drop_replaced_volumes(volumes: t.Iterable[Object]) -> list[Object]:
+def drop_replaced_volumes(volumes: Iterable[Object]) -> list[Object]:
     """Return the volumes without those that a restore or a recovery has replaced, whose data is outdated."""
     return [
         volume
@@ -85,7 +86,7 @@ def drop_replaced_volumes(volumes: t.Iterable[Object]) -> list[Object]:
 
 
 def list_reusable_pvcs(
-    cluster: ClusterSpec, pvcs: t.Mapping[str, Object], leftovers: t.Mapping[str, LeftoverVolume]
+    cluster: ClusterSpec, pvcs: Mapping[str, Object], leftovers: Mapping[str, LeftoverVolume]
 ) -> list[Object]:
     """Return the member PVCs that a deployment would reuse.
 
@@ -102,7 +103,7 @@ def list_reusable_pvcs(
 
 
 def check_leftover_storage(
-    cluster: ClusterSpec, pvcs: t.Mapping[str, Object], leftovers: t.Mapping[str, LeftoverVolume]
+    cluster: ClusterSpec, pvcs: Mapping[str, Object], leftovers: Mapping[str, LeftoverVolume]
 ) -> list[Refused]:
     """Return the reasons why members must not start on the existing PVCs and volumes.
 
@@ -118,7 +119,7 @@ def check_leftover_storage(
     return list(_check_majority_has_data(cluster, reusable, bound_names))
 
 
-def _check_terminating_pvcs(pvcs: t.Iterable[Object]) -> t.Iterator[Refused]:
+def _check_terminating_pvcs(pvcs: Iterable[Object]) -> Iterator[Refused]:
     """Yield an error for each Terminating PVC, because the controller creates no pod for it."""
     for pvc in filter(names.is_terminating, pvcs):
         meta = pvc["metadata"]
@@ -133,7 +134,7 @@ def _check_terminating_pvcs(pvcs: t.Iterable[Object]) -> t.Iterator[Refused]:
         yield Refused("claim_terminating", f"{text}, so no member can start on it.", hint)
 
 
-def _check_lost_pvcs(pvcs: t.Iterable[Object]) -> t.Iterator[Refused]:
+def _check_lost_pvcs(pvcs: Iterable[Object]) -> Iterator[Refused]:
     for pvc in pvcs:
         if pvc.get("status", {}).get("phase") == "Lost":
             volume = pvc["spec"].get("volumeName")
@@ -146,7 +147,7 @@ def _check_lost_pvcs(pvcs: t.Iterable[Object]) -> t.Iterator[Refused]:
             )
 
 
-def _build_released_volumes_error(volumes: t.Mapping[str, str]) -> Refused:
+def _build_released_volumes_error(volumes: Mapping[str, str]) -> Refused:
     listing = ", ".join(f"{volume} (PVC {pvc_name})" for pvc_name, volume in volumes.items())
     text = (
         "The PVCs of an earlier cluster with this name were deleted, but their PersistentVolumes still"
@@ -166,8 +167,8 @@ def _build_released_volumes_error(volumes: t.Mapping[str, str]) -> Refused:
 
 
 def _check_majority_has_data(
-    cluster: ClusterSpec, reusable: t.Iterable[Object], bound_names: t.Sequence[str]
-) -> t.Iterator[Refused]:
+    cluster: ClusterSpec, reusable: Iterable[Object], bound_names: Sequence[str]
+) -> Iterator[Refused]:
     """Yield an error unless the members that start first have data and form a majority.
 
     Members start in ordinal order. A member with an empty volume can join only if a majority is already
@@ -202,9 +203,9 @@ def _check_majority_has_data(
 def iter_replica_count_change_errors(
     cluster: ClusterSpec,
     current_replicas: int,
-    pvcs: t.Mapping[str, Object],
-    leftovers: t.Mapping[str, LeftoverVolume],
-) -> t.Iterator[Refused]:
+    pvcs: Mapping[str, Object],
+    leftovers: Mapping[str, LeftoverVolume],
+) -> Iterator[Refused]:
     """Yield the reasons why a deployment cannot change the replica count of an existing StatefulSet."""
     if not current_replicas:
         yield from check_leftover_storage(cluster, pvcs, leftovers)
@@ -219,8 +220,8 @@ def iter_replica_count_change_errors(
 
 
 def check_pvcs_match_template(
-    cluster: ClusterSpec, desired_spec: Object, pvcs: t.Mapping[str, Object]
-) -> t.Iterator[Refused]:
+    cluster: ClusterSpec, desired_spec: Object, pvcs: Mapping[str, Object]
+) -> Iterator[Refused]:
     """Yield an error for each existing PVC whose size or StorageClass differs from the template.
 
     The new StatefulSet reuses these PVCs. Some may have grown, for example through a volume autoscaler, so

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import itertools
-import typing as t
+from collections.abc import Iterable
 from fractions import Fraction
 from functools import partial
 
@@ -44,7 +44,7 @@ def read_own_services(kube: Kube, namespace: str, name: str) -> list[Object]:
     return [service for service in services if member_services.is_own_service(service, name)]
 
 
-def read_addresses(kube: Kube, cluster: ClusterSpec, ordinals: t.Iterable[int]) -> MemberAddresses:
+def read_addresses(kube: Kube, cluster: ClusterSpec, ordinals: Iterable[int]) -> MemberAddresses:
     """Return what the DNS names of the members with these ordinals resolve to."""
     slices = kube.list_objects("EndpointSlice", cluster.namespace).items
     return member_addresses.parse_member_addresses(
@@ -85,7 +85,7 @@ def check_can_publish(kube: Kube, cluster: ClusterSpec) -> list[Refused]:
 
 
 def publish_addresses(
-    kube: Kube, cluster: ClusterSpec, engine_ports: t.Iterable[int], log: Log, wait_for_caches: bool
+    kube: Kube, cluster: ClusterSpec, engine_ports: Iterable[int], log: Log, wait_for_caches: bool
 ) -> None:
     """Create the missing member Services, and make the members' DNS names resolve to them.
 

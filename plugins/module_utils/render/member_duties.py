@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Collection, Iterable
 
 from ..agent.settings import Settings as AgentSettings
 from ..base import errors
@@ -77,7 +77,7 @@ def choose_duties(
     return _split_by_obstacle({name: obstacles.get(name, "") for name in wanted if wanted[name]})
 
 
-def is_unchanged(server: Object, names: t.Iterable[str], running: Object) -> bool:
+def is_unchanged(server: Object, names: Iterable[str], running: Object) -> bool:
     """Return whether a container with these duties can keep the agent or the scripts of ``running``."""
     return server.get("image") == running.get("image") and set(names) == set(list_duties(running))
 
@@ -85,7 +85,7 @@ def is_unchanged(server: Object, names: t.Iterable[str], running: Object) -> boo
 def set_duties(
     profile: Profile,
     spec: Object,
-    names: t.Collection[str],
+    names: Collection[str],
     running_spec: Object | None,
     python_image: str = "",
 ) -> None:

@@ -11,6 +11,7 @@ every revision and backup, and brokers would not benefit.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 
 from ..base.aliases import Object
 from ..base.errors import Refused
@@ -81,7 +82,7 @@ def has_no_selector(headless: Object | None) -> bool:
     return headless is not None and not (headless.get("spec") or {}).get("selector")
 
 
-def add_engine_ports(ports: t.Sequence[Object], numbers: t.Iterable[int]) -> list[Object]:
+def add_engine_ports(ports: Sequence[Object], numbers: Iterable[int]) -> list[Object]:
     """Return a Service's ports with these storage engine ports added, in a fixed order."""
     present = _list_engine_ports(ports)
     engine_ports = [
@@ -91,12 +92,12 @@ def add_engine_ports(ports: t.Sequence[Object], numbers: t.Iterable[int]) -> lis
     return [*(port for port in ports if port["port"] not in present), *engine_ports]
 
 
-def _list_engine_ports(ports: t.Iterable[Object]) -> list[int]:
+def _list_engine_ports(ports: Iterable[Object]) -> list[int]:
     return [port["port"] for port in ports if port.get("name", "").startswith("engine-")]
 
 
 def build_services(
-    cluster: ClusterSpec, engine_ports: t.Iterable[int], existing: t.Iterable[Object]
+    cluster: ClusterSpec, engine_ports: Iterable[int], existing: Iterable[Object]
 ) -> dict[int, Object]:
     """Return the member Services by ordinal.
 
@@ -122,7 +123,7 @@ def build_services(
     }
 
 
-def build_endpoints(cluster: ClusterSpec, services: t.Mapping[int, Object], is_switching: bool) -> Object:
+def build_endpoints(cluster: ClusterSpec, services: Mapping[int, Object], is_switching: bool) -> Object:
     """Return the Endpoints that resolve each pod's DNS name to the ClusterIP of its Service.
 
     An EndpointSlice would not do, because older versions of kube-dns read only Endpoints. Kubernetes copies

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import copy
-import typing as t
+from collections.abc import Iterable, Sequence
 
 from ..agent import settings as agent_settings
 from ..base.aliases import Object
@@ -71,7 +71,7 @@ def build_services(cluster: ClusterSpec, has_member_services: bool = False) -> l
     ]
 
 
-def is_egress_restricted(policies: t.Iterable[Object], cluster: ClusterSpec) -> bool:
+def is_egress_restricted(policies: Iterable[Object], cluster: ClusterSpec) -> bool:
     """Return whether a NetworkPolicy other than the cluster's own restricts the members' egress.
 
     :param policies: the NetworkPolicies of the namespace.
@@ -89,9 +89,9 @@ def build_network_policy(
     cluster: ClusterSpec,
     clients: list[Object],
     http_clients: list[Object],
-    api_servers: t.Sequence[ApiServerSource],
+    api_servers: Sequence[ApiServerSource],
     egress_restricted: bool = False,
-    engine_ports: t.Sequence[int] = (),
+    engine_ports: Sequence[int] = (),
     are_api_servers_configured: bool = False,
 ) -> Object:
     """Return the NetworkPolicy for the members.
@@ -150,7 +150,7 @@ def list_open_engine_ports(policy: Object | None, profile: Profile) -> list[int]
     return [entry["port"] for entry in rule["ports"]] if rule else []
 
 
-def build_engine_ports_patch(policy: Object, profile: Profile, ports: t.Iterable[int]) -> Object:
+def build_engine_ports_patch(policy: Object, profile: Profile, ports: Iterable[int]) -> Object:
     """Return the merge patch that replaces only the engine ports of a NetworkPolicy."""
     engine_rule = _find_engine_ingress_rule(policy, profile) or {}
     rules = [

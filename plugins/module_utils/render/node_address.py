@@ -14,6 +14,7 @@ need a quorum, and ``OrderedReady`` creates the second pod only after the first 
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping
 
 from ..cluster.model import Reason
 from ..server import defaults
@@ -27,7 +28,7 @@ from .settings import ClusterSpec
 # server does not start unless the variable is set.
 ADDRESS_PLACEHOLDER = False
 
-ServerConfig = t.Mapping[str, t.Any]
+ServerConfig = Mapping[str, t.Any]
 
 
 def is_configured_for_dns_names(profile: Profile, config: ServerConfig) -> bool:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import copy
-import typing as t
+from collections.abc import Collection, Iterable
 
 from ..base.aliases import Object
 from ..cluster.model import Pod
@@ -188,7 +188,7 @@ def _extract_security_context(pod_or_container: Object) -> Object:
 def build_pod_spec_to_block_scheduling(
     statefulset: Object,
     profile: Profile,
-    blocked_ordinals: t.Iterable[int],
+    blocked_ordinals: Iterable[int],
     member_pod: Pod,
     deadline_seconds: int,
 ) -> Object:
@@ -206,7 +206,7 @@ def build_pod_spec_to_block_scheduling(
     return {**spec, "affinity": build_anti_affinity_to_block_scheduling(statefulset, blocked_ordinals)}
 
 
-def build_anti_affinity_to_block_scheduling(statefulset: Object, blocked_ordinals: t.Iterable[int]) -> Object:
+def build_anti_affinity_to_block_scheduling(statefulset: Object, blocked_ordinals: Iterable[int]) -> Object:
     """Return a pod anti-affinity that keeps new pods of these ordinals off every node."""
     name = statefulset["metadata"]["name"]
     pod_name_expression = {
@@ -221,7 +221,7 @@ def build_anti_affinity_to_block_scheduling(statefulset: Object, blocked_ordinal
     return {"podAntiAffinity": {REQUIRED_AFFINITY_FIELD: [affinity_term]}}
 
 
-def list_pods_left_unscheduled(pods: t.Collection[Object], statefulset_name: str) -> list[str]:
+def list_pods_left_unscheduled(pods: Collection[Object], statefulset_name: str) -> list[str]:
     """Return the names of the members' pods that the scheduler reports as blocked, though the block is over.
 
     :param pods: all pods in the namespace.

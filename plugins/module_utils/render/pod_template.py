@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import copy
 import typing as t
+from collections.abc import Sequence
 
 from ..base.aliases import Object, Options
 from ..cluster import history, views
@@ -38,7 +39,7 @@ class TemplateOptions(t.NamedTuple):
     resources: Object | None = None
     probes: str | Options | None = None
     env: Options | None = None  # merged into the container's variables
-    default_env: t.Sequence[Object] = ()  # entries that follow ``env``, unless they exist
+    default_env: Sequence[Object] = ()  # entries that follow ``env``, unless they exist
     drops_mqtt_password: bool = False  # the generated password would override that of the configuration
     grace_period: int | None = None
     pre_stop: Options | None = None  # an empty dictionary removes the handler

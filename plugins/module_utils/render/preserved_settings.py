@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 
 from ..base.aliases import Object
 from ..base.errors import Refused
@@ -23,7 +24,7 @@ from ..server.defaults import (
 )
 from ..server.profiles import Profile
 
-ConfigFiles = t.Mapping[str, str]  # the data of a ConfigMap
+ConfigFiles = Mapping[str, str]  # the data of a ConfigMap
 
 
 class MemberConfig(t.NamedTuple):
@@ -32,7 +33,7 @@ class MemberConfig(t.NamedTuple):
     config_map: str
     files: ConfigFiles  # empty if the ConfigMap is missing
     image: str
-    env: t.Mapping[str, str] = {}
+    env: Mapping[str, str] = {}
     is_mutable: bool = False  # the ConfigMap may have changed since the member started
 
 
@@ -83,7 +84,7 @@ def get_effective_settings(profile: Profile, member: MemberConfig) -> Settings:
     )
 
 
-def read_settings_from_pvcs(profile: Profile, pvcs: t.Sequence[Object]) -> Settings:
+def read_settings_from_pvcs(profile: Profile, pvcs: Sequence[Object]) -> Settings:
     """Return the server settings that ``destroy`` has recorded on a cluster's PVCs; empty if none."""
     default_settings = defaults.build_new_cluster_settings(profile)
     for pvc in pvcs:
@@ -128,7 +129,7 @@ def has_same_effective_settings(profile: Profile, existing: ConfigFiles, desired
     )
 
 
-def check_raft_group_counts_unchanged(current: t.Iterable[Settings], desired: Settings) -> list[Refused]:
+def check_raft_group_counts_unchanged(current: Iterable[Settings], desired: Settings) -> list[Refused]:
     """Return an error for each setting that would change the number of raft groups.
 
     A member that already has data never creates more groups, but it would route writes by the new number
@@ -147,7 +148,7 @@ def check_raft_group_counts_unchanged(current: t.Iterable[Settings], desired: Se
     return refusals
 
 
-def list_engine_ports(profile: Profile, active: ActiveConfigs, open_ports: t.Iterable[int]) -> list[int]:
+def list_engine_ports(profile: Profile, active: ActiveConfigs, open_ports: Iterable[int]) -> list[int]:
     """Return the ports on which a member's storage engine listens, or will listen after a restart.
 
     :param open_ports: the storage engine ports that the NetworkPolicy opens now. They are included if the

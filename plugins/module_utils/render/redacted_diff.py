@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable, Iterator, Mapping
 
 from ..base.aliases import Object
 from ..base.redact import REDACTED, Redactor
@@ -16,7 +17,7 @@ HIDDEN_VALUE = "..."
 LAST_APPLIED_ANNOTATION = "kubectl.kubernetes.io/last-applied-configuration"
 
 
-def build_diff(current: Object | None, result: Object, mask: t.Callable[[str], str] = str) -> dict[str, str]:
+def build_diff(current: Object | None, result: Object, mask: Callable[[str], str] = str) -> dict[str, str]:
     """Return Ansible's diff for one object. ``mask`` is applied to all text."""
     import yaml  # a dependency of the kubernetes library, which was checked earlier
 
@@ -36,7 +37,7 @@ def redact_old_and_new_object(current: Object | None, dry_run_result: Object) ->
     return _redact_object(current, old_env_values), _redact_object(dry_run_result, old_env_values)
 
 
-def _redact_object(obj: Object, old_env_values: t.Mapping[tuple[str, str], str]) -> Object:
+def _redact_object(obj: Object, old_env_values: Mapping[tuple[str, str], str]) -> Object:
     """Return the object without secret values.
 
     A Secret shows its keys, but no values and no annotations, which can repeat the values. An environment
@@ -77,7 +78,7 @@ def _collect_env_values(obj: Object) -> dict[tuple[str, str], str]:
     }
 
 
-def _iter_literal_env_vars(obj: Object) -> t.Iterator[tuple[str, Object]]:
+def _iter_literal_env_vars(obj: Object) -> Iterator[tuple[str, Object]]:
     """Yield the container name and the variable for each environment variable with a literal ``value``."""
     if obj.get("kind") != "StatefulSet":
         return

@@ -10,6 +10,7 @@ from __future__ import annotations
 import copy
 import hashlib
 import typing as t
+from collections.abc import Mapping
 
 from ..base.aliases import Object, Options
 from ..cluster import object_defaults, sizing
@@ -138,7 +139,7 @@ def build_namespace(cluster: ClusterSpec) -> Object:
     return {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": cluster.namespace}}
 
 
-def build_config_maps(cluster: ClusterSpec, files: t.Mapping[str, str], versioned: bool) -> list[Object]:
+def build_config_maps(cluster: ClusterSpec, files: Mapping[str, str], versioned: bool) -> list[Object]:
     """Return the ConfigMap with the configuration files and, if ``versioned`` is set, its immutable copy."""
     unversioned = _build_kubernetes_object(cluster, "v1", "ConfigMap", cluster.config_map_name, data=files)
     if not versioned:
@@ -156,7 +157,7 @@ def build_config_maps(cluster: ClusterSpec, files: t.Mapping[str, str], versione
     ]
 
 
-def build_versioned_config_map_name(cluster: ClusterSpec, files: t.Mapping[str, str]) -> str:
+def build_versioned_config_map_name(cluster: ClusterSpec, files: Mapping[str, str]) -> str:
     """Return the name of the immutable ConfigMap copy, which ends in a hash of the files."""
     entries = [f"{name}\0{content}" for name, content in sorted(files.items())]
     text = "\0".join(entries)
@@ -179,7 +180,7 @@ def build_statefulset(
     cluster: ClusterSpec,
     options: Options,
     config_map: str,
-    files: t.Mapping[str, str],
+    files: Mapping[str, str],
     facts: TemplateFacts = NO_FACTS,
 ) -> Object:
     """Return the StatefulSet that runs the members.
@@ -222,7 +223,7 @@ def build_statefulset(
 
 
 def _fill_in_defaults(
-    cluster: ClusterSpec, options: Options, config_map: str, files: t.Mapping[str, str], facts: TemplateFacts
+    cluster: ClusterSpec, options: Options, config_map: str, files: Mapping[str, str], facts: TemplateFacts
 ) -> TemplateOptions:
     """Return a deployment's options for the pod template, in which each omitted option has its default."""
     profile, running_spec, metadata = cluster.profile, facts.running_spec, facts.metadata
@@ -263,9 +264,7 @@ def _fill_in_defaults(
     )
 
 
-def _list_default_env(
-    cluster: ClusterSpec, files: t.Mapping[str, str], admin_secret_name: str
-) -> list[Object]:
+def _list_default_env(cluster: ClusterSpec, files: Mapping[str, str], admin_secret_name: str) -> list[Object]:
     profile = cluster.profile
     pod_index = {"fieldRef": {"fieldPath": f"metadata.labels['{POD_INDEX_LABEL}']"}}
     values = {**profile.env, **node_address.build_dns_name_env_var(cluster, files)}

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import re
 import typing as t
+from collections.abc import MutableMapping
 from dataclasses import dataclass
 
 from ..base.aliases import Options
@@ -170,7 +171,7 @@ def get_server_image(params: Options) -> str:
     return str((params["statefulset"] or params["config"] or {}).get("image") or "")
 
 
-def apply_default_image(sts_options: t.MutableMapping[str, t.Any] | None, profile: Profile) -> bool:
+def apply_default_image(sts_options: MutableMapping[str, t.Any] | None, profile: Profile) -> bool:
     """Set the ``image`` option to the profile's default image if the user left it unset.
 
     Return False if the default was applied, and True otherwise.

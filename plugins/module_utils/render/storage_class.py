@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-import typing as t
+from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from ..base.aliases import Object, Options
 from ..base.errors import Refused
@@ -43,7 +43,7 @@ def parse_parameters(provisioner: str, configured: Options | None) -> dict[str, 
     return parameters
 
 
-def replace_parameters(storage_class: Object, parameters: t.Mapping[str, str]) -> Object:
+def replace_parameters(storage_class: Object, parameters: Mapping[str, str]) -> Object:
     """Return the StorageClass with these parameters, or without that field if there are none.
 
     Kubernetes does not store an empty mapping. It rejects the next write of one as a change of the field.
@@ -77,7 +77,7 @@ def normalize_parameters(storage_class: Object) -> dict[str, str]:
     return {key: value.lower() if value in ("True", "False") else value for key, value in parameters.items()}
 
 
-def format_available_classes_hint(classes: t.Sequence[Object] | None) -> str:
+def format_available_classes_hint(classes: Sequence[Object] | None) -> str:
     """Return a hint that lists the available StorageClasses and the variables that select one.
 
     :param classes: the cluster's StorageClasses; None if they are unknown.
@@ -123,7 +123,7 @@ def is_shared_file_system(storage_class: Object) -> bool:
     return any(map(SHARED_FILE_SYSTEM_PATTERN.search, texts))
 
 
-def check_class_fits_nodes(storage_class: Object | None, node_count: int) -> t.Iterator[Refused]:
+def check_class_fits_nodes(storage_class: Object | None, node_count: int) -> Iterator[Refused]:
     """Yield an error if a member that moves to another node would lose sight of its volume's data."""
     if storage_class and storage_class["provisioner"] == MINIKUBE_PROVISIONER and node_count > 1:
         text = (
@@ -140,10 +140,10 @@ def check_class_fits_nodes(storage_class: Object | None, node_count: int) -> t.I
 def check_storage_class(
     desired: Object,
     current: Object | None,
-    drivers: t.Collection[str] | None,
-    classes: t.Sequence[Object] | None = None,
+    drivers: Collection[str] | None,
+    classes: Sequence[Object] | None = None,
     obstacle: str = "",
-) -> t.Iterator[Refused]:
+) -> Iterator[Refused]:
     """Yield the reasons why this StorageClass cannot be created or used.
 
     :param drivers: the installed CSI drivers; None if the StorageClass does not need one.
@@ -177,7 +177,7 @@ def check_storage_class(
 
 
 def _format_missing_driver_hint(
-    driver: str, installed: t.Collection[str], classes: t.Sequence[Object] | None
+    driver: str, installed: Collection[str], classes: Sequence[Object] | None
 ) -> str:
     missing = {driver, EBS_DRIVER, AUTO_MODE_DRIVER} - set(installed)
     usable = classes and [

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import copy
 import typing as t
+from collections.abc import Iterable, Iterator
 
 from ..base.aliases import Object
 from ..cluster.object_defaults import MEMBER_CONTAINER
@@ -43,7 +44,7 @@ def list_optional_fields(template: Object) -> list[FieldPath]:
     return [path for path in paths if get_field(template, path) is not None]
 
 
-def _iter_nested_paths(path: FieldPath, value: object) -> t.Iterator[FieldPath]:
+def _iter_nested_paths(path: FieldPath, value: object) -> Iterator[FieldPath]:
     yield path
     for key, inner in value.items() if isinstance(value, dict) else ():
         yield from _iter_nested_paths((*path, key), inner)
@@ -92,7 +93,7 @@ def _replace_nested(parent: t.Any, keys: FieldPath, value: t.Any) -> t.Any:
     return {key: inner for key, inner in updated.items() if inner is not None} or None
 
 
-def copy_fields(template: Object, source: Object, paths: t.Iterable[FieldPath]) -> Object:
+def copy_fields(template: Object, source: Object, paths: Iterable[FieldPath]) -> Object:
     """Return a copy of the template with these fields as they are in ``source``, where they may be absent."""
     result = copy.deepcopy(template)
     for path in paths:

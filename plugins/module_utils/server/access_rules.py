@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from ..base.untrusted import try_parse_record
@@ -39,7 +39,7 @@ def decode_rule(record: bytes) -> AccessRule:
     raise MalformedReply("The member returned an access rule in a format that this collection cannot read.")
 
 
-def describe_ineffective_rules(rules: t.Sequence[AccessRule], users: t.Iterable[User]) -> str:
+def describe_ineffective_rules(rules: Sequence[AccessRule], users: Iterable[User]) -> str:
     """Return a sentence for each cause, with the names of its rules; empty if every rule has some effect.
 
     No rule isolates a client: a last will, a shared subscription or the login ``@NAME`` bypasses it.

@@ -13,6 +13,7 @@ import json
 import re
 import struct
 import typing as t
+from collections.abc import Iterable, Iterator
 from urllib.parse import urlencode
 
 from .mqtt_records import encode_optional_number, encode_string
@@ -34,7 +35,7 @@ def build_list_path(kind: str, client_id_part: str = "") -> str:
     return f"/api/mqtt/{kind}/list?{urlencode({'limit': 2**31, 'client_id': client_id_part})}"
 
 
-def split_rows(chunks: t.Iterable[bytes]) -> t.Iterator[Row]:
+def split_rows(chunks: Iterable[bytes]) -> Iterator[Row]:
     """Yield the rows of a reply as they arrive, and raise MalformedReply unless the list is complete.
 
     A row of over MAX_ROW_CHARACTERS is left out. One client's last will or properties can be that long.
@@ -65,7 +66,7 @@ def split_rows(chunks: t.Iterable[bytes]) -> t.Iterator[Row]:
         raise MalformedReply(f"The broker's reply is not a complete list: {text[:200]}")
 
 
-def _skip_row(texts: t.Iterator[str]) -> str:
+def _skip_row(texts: Iterator[str]) -> str:
     """Read to the end of the first JSON object, and return the rest of the last piece of text."""
     depth, is_in_string, escape = 0, False, ""
     for text in texts:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import enum
 import typing as t
+from collections.abc import Iterable, Iterator
 
 from .protocol import GrpcCall, encode_frame, encode_message_field, encode_uint_field
 
@@ -43,7 +44,7 @@ class CacheUpdate(t.NamedTuple):
     action: Action = Action.CREATE
 
 
-def build_requests(updates: t.Iterable[CacheUpdate]) -> t.Iterator[GrpcCall]:
+def build_requests(updates: Iterable[CacheUpdate]) -> Iterator[GrpcCall]:
     """Yield the updates in batches of a bounded size, in their order."""
     batch, count = bytearray(), 0
     for resource, record, action in updates:

@@ -10,6 +10,7 @@ import threading
 import time
 import typing as t
 from array import array
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -113,7 +114,7 @@ def request_membership_change(
     return protocol.parse_write_reply(*reply)
 
 
-def _call_or_return_failure(call: t.Callable[[], HttpResponse]) -> HttpResponse | FailedCall:
+def _call_or_return_failure(call: Callable[[], HttpResponse]) -> HttpResponse | FailedCall:
     try:
         return call()
     except Forbidden as exc:
@@ -144,11 +145,11 @@ WRITE_RETRY_INTERVAL_SECONDS = 0.2
 MAX_RECORD_LIST_BYTES = 1 << 28
 MAX_LIST_RETRIES = 2
 
-RecordCallback: t.TypeAlias = t.Callable[[bytes], None]
+RecordCallback: t.TypeAlias = Callable[[bytes], None]
 T = t.TypeVar("T")
 
 
-def _retry_if_connection_breaks(timeout_seconds: float, read: t.Callable[..., T], *arguments: object) -> T:
+def _retry_if_connection_breaks(timeout_seconds: float, read: Callable[..., T], *arguments: object) -> T:
     """Return the result of a list read. Start it again if the connection breaks early in the timeout.
 
     Even a healthy API server sometimes drops a long proxied reply. The transport cannot repeat that request,
@@ -174,7 +175,7 @@ class KeyValueClient:
     profile: Profile
     write_timeout_seconds: float = 15.0  # allows for an election that is in progress
 
-    def put(self, pods: t.Sequence[str], key: str, value: str) -> None:
+    def put(self, pods: Sequence[str], key: str, value: str) -> None:
         """Write a key, trying each pod in turn. Repeating the same write changes nothing.
 
         :raises Refused: no member acknowledged the write before the timeout.
@@ -184,7 +185,7 @@ class KeyValueClient:
             protocol.GrpcCall(f"{self.profile.kv_service}/Set", protocol.encode_kv_set_request(key, value)),
         )
 
-    def write(self, pods: t.Sequence[str], call: protocol.GrpcCall) -> None:
+    def write(self, pods: Sequence[str], call: protocol.GrpcCall) -> None:
         """Send any write in the same way as ``put``."""
         path, body = call
         last_error = "There is no member pod to send the write to."
@@ -287,8 +288,8 @@ MAX_CONCURRENT_OFFSET_READS = 8  # concurrent requests for one member's offsets
 # A member has about 100 lists. Requesting all at once opens many TLS connections, which takes longer.
 MAX_CONCURRENT_LIST_READS = 16
 
-AppliedIndexes: t.TypeAlias = t.Mapping[str, int]  # raft group -> index of the last applied entry
-DifferencesByList: t.TypeAlias = t.Mapping[str, RecordDifference]  # list name -> difference
+AppliedIndexes: t.TypeAlias = Mapping[str, int]  # raft group -> index of the last applied entry
+DifferencesByList: t.TypeAlias = Mapping[str, RecordDifference]  # list name -> difference
 
 
 class LeaderRecords(t.NamedTuple):
@@ -323,7 +324,7 @@ class RecordComparer:
     # The hashes of suspected differences. Reading such a record stores its name here.
     names_by_hash: dict[int, str] = field(default_factory=dict)
 
-    def compare(self, pods: t.Mapping[int, str], leader_id: int) -> dict[int, RecordComparison]:
+    def compare(self, pods: Mapping[int, str], leader_id: int) -> dict[int, RecordComparison]:
         """Compare the members' records, and return each member's result by raft id.
 
         Each follower is compared with the leader, and the leader with all followers. A difference counts only
@@ -401,7 +402,7 @@ class RecordComparer:
         )
 
     def _compare_members_once(
-        self, leader_pod: str, other_pods: t.Mapping[int, str], names: t.Collection[str]
+        self, leader_pod: str, other_pods: Mapping[int, str], names: Collection[str]
     ) -> tuple[int, dict[int, DifferencesByList | str]]:
         """Compare each follower's records with the leader's, in a single pass.
 
@@ -478,7 +479,7 @@ class RecordComparer:
             raise MalformedReply(f"Pod {pod}: {raft_status.failure.detail}")
         return {name: view.applied or 0 for name, view in raft_status.items()}
 
-    def read_record_lists(self, pod: str, names: t.Iterable[str]) -> RecordLists:
+    def read_record_lists(self, pod: str, names: Iterable[str]) -> RecordLists:
         """Return one member's record hashes, as one list per name in ``names``. Empty lists are omitted.
 
         :param names: each is a one-character key prefix, a record kind such as ``topics``, or
@@ -504,7 +505,7 @@ class RecordComparer:
                 future.cancel()  # after a failure, drop the requests that have not started
         return {name: hashes for name, hashes in lists.items() if hashes}
 
-    def _start_list_reads(self, pod: str, names: t.Iterable[str]) -> list[Future[RecordLists]]:
+    def _start_list_reads(self, pod: str, names: Iterable[str]) -> list[Future[RecordLists]]:
         """Start reading each list, a limited number at a time, and return the futures.
 
         No further read starts after one has failed. The failed read's future is always in the result.
@@ -528,7 +529,7 @@ class RecordComparer:
             futures.append(self.thread_pool.submit(read_list, name))
         return futures
 
-    def _retry(self, read: t.Callable[..., T], *arguments: object) -> T:
+    def _retry(self, read: Callable[..., T], *arguments: object) -> T:
         return _retry_if_connection_breaks(self.list_timeout_seconds, read, *arguments)
 
     @property
@@ -611,7 +612,7 @@ def read_member_records(
     namespace: str,
     pod: str,
     profile: Profile,
-    names: t.Iterable[str] = "",
+    names: Iterable[str] = "",
     session_cutoff: int = 0,
 ) -> RecordLists | str:
     """Return the hashes of a member's records, grouped by key prefix or record kind.
@@ -665,7 +666,7 @@ def measure_record_bytes(kube: Kube, namespace: str, pod: str, profile: Profile)
         return None
 
 
-def _prepare_record_names(suspected: t.Iterable[DifferencesByList]) -> dict[int, str]:
+def _prepare_record_names(suspected: Iterable[DifferencesByList]) -> dict[int, str]:
     """Return the hash of each record that differs, with a name that is still empty."""
     differences = [difference for by_list in suspected for difference in by_list.values()]
     return {record_hash: "" for each in differences for record_hash in (*each.missing, *each.surplus)}

@@ -11,11 +11,12 @@ from __future__ import annotations
 import contextlib
 import json
 import typing as t
+from collections.abc import Collection, Mapping
 
 from ..base.aliases import Object
 from . import duties
 
-Container: t.TypeAlias = t.Mapping[str, t.Any]
+Container: t.TypeAlias = Mapping[str, t.Any]
 
 # A script is ``bash -c TEXT NAME ARGUMENT...``, and ends by executing the remaining words.
 _ARGUMENT_COUNT_BY_SCRIPT = {
@@ -60,7 +61,7 @@ def list_duties(container: Container) -> list[str]:
     return list(dict.fromkeys([*_find_scripts(container), *find_script_probes(container).values()]))
 
 
-def remove_duties(container: Object, names: t.Container[str]) -> None:
+def remove_duties(container: Object, names: Collection[str]) -> None:
     """Remove duties from a container's command. The caller removes the probes that depend on them."""
     position, settings = _find_settings(container)
     if settings:

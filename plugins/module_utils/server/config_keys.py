@@ -10,6 +10,7 @@ recorded list. Only code that reads or writes a configuration needs this module.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping
 from dataclasses import dataclass
 
 from .profiles import Profile, Version
@@ -278,7 +279,7 @@ KEYS_BY_PROFILE = {
 }
 
 
-def read_election_timeouts_ms(profile: Profile, config: t.Mapping[str, t.Any]) -> tuple[int, int]:
+def read_election_timeouts_ms(profile: Profile, config: Mapping[str, t.Any]) -> tuple[int, int]:
     """Return the minimum and maximum election timeout: the configured values, or the profile's defaults."""
     raft_table = config.get("raft", {}) if "raft" in KEYS_BY_PROFILE[profile.name] else {}
     min_ms, max_ms = profile.election_timeout_range_ms

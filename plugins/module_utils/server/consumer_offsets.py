@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import itertools
 import typing as t
+from collections.abc import Set as AbstractSet
 
 from . import protocol, records
 from .mqtt_records import Subscription
@@ -66,7 +67,7 @@ def decode_share_group(record: bytes) -> Group:
     return Group(reader.read_string(), reader.read_string())
 
 
-def list_groups(subscription: Subscription, topics: t.AbstractSet[str]) -> list[Group]:
+def list_groups(subscription: Subscription, topics: AbstractSet[str]) -> list[Group]:
     """Return a subscription's consumer groups: one for each topic that its filter matches."""
     text = subscription.topic_filter
     if text.startswith(SHARE_PREFIX):  # one group reads all topics

@@ -11,6 +11,7 @@ import struct
 import typing as t
 from array import array
 from collections import Counter
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from hashlib import blake2b
 
 from .profiles import INTERNAL_KEY_PREFIX
@@ -33,7 +34,7 @@ from .records import (
 
 RecordHashes: t.TypeAlias = "array[int]"  # one hash per record, in the order that the member lists them
 # List name -> hashes. A list name is the first character of the keys, or one of ``RECORD_KIND_NAMES``.
-RecordLists: t.TypeAlias = t.Mapping[str, RecordHashes]
+RecordLists: t.TypeAlias = Mapping[str, RecordHashes]
 HashCounts: t.TypeAlias = "Counter[int]"  # hash -> how many records have it
 
 FRAME_HEADER_BYTES = 5  # one flag byte and four bytes for the frame's length
@@ -60,7 +61,7 @@ class RecordStreamDecoder:
     Each record is an element of the message's first field. A streamed list has one frame per record.
     """
 
-    def __init__(self, on_record: t.Callable[[bytes], None] | None = None) -> None:
+    def __init__(self, on_record: Callable[[bytes], None] | None = None) -> None:
         """Create a decoder that hashes each record, or passes it to ``on_record`` instead if one is given."""
         self._record_callback = on_record
         self.hashes: RecordHashes = array("Q")
@@ -86,7 +87,7 @@ class RecordStreamDecoder:
                 break
         self._buffer = buffer[offset:]
 
-    def finish(self, headers: t.Mapping[str, str]) -> RecordHashes:
+    def finish(self, headers: Mapping[str, str]) -> RecordHashes:
         """Return the hashes of all records. Call this after the last chunk.
 
         :param headers: the HTTP headers of the reply.
@@ -228,7 +229,7 @@ def diff_hashes(expected: RecordHashes, actual: RecordHashes) -> RecordDifferenc
 
 
 def diff_record_lists(
-    expected: RecordLists, actual: RecordLists, list_names: t.Iterable[str]
+    expected: RecordLists, actual: RecordLists, list_names: Iterable[str]
 ) -> dict[str, RecordDifference]:
     """Return how ``actual`` differs from ``expected`` in each named list. Equal lists are omitted."""
     empty: RecordHashes = array("Q")
@@ -239,7 +240,7 @@ def diff_record_lists(
     return {name: difference for name, difference in differences.items() if difference}
 
 
-def merge_record_differences(differences: t.Mapping[str, RecordDifference]) -> RecordDifference:
+def merge_record_differences(differences: Mapping[str, RecordDifference]) -> RecordDifference:
     """Combine the differences of several record lists into one RecordDifference.
 
     Missing and extra records take precedence. Records with outdated content are reported only if there are no
@@ -323,7 +324,7 @@ def count_missing_records(expected: RecordLists, actual: RecordLists) -> int:
 
 # A digest summarizes record lists in a few bytes: list name -> [number of records, sum of their hashes].
 
-RecordDigest: t.TypeAlias = "t.Mapping[str, t.Sequence[t.Any]]"
+RecordDigest: t.TypeAlias = "Mapping[str, Sequence[t.Any]]"
 
 
 def build_record_digest(lists: RecordLists) -> dict[str, list[t.Any]]:
@@ -360,7 +361,7 @@ def count_missing_keys(expected: RecordDigest, actual: RecordDigest, no_writes_s
 
 
 def count_lost_broker_records(
-    backup: RecordDigest, restored: RecordDigest, peers: t.Sequence[RecordDigest], slack_entries: int = 0
+    backup: RecordDigest, restored: RecordDigest, peers: Sequence[RecordDigest], slack_entries: int = 0
 ) -> dict[str, int]:
     """Return the minimum number of broker records that a member lost in a restore, by record kind.
 
@@ -433,9 +434,9 @@ class RecordComparison(t.NamedTuple):
 def build_comparison_result_per_member(
     record_count: int,
     leader_id: int,
-    differences: t.Mapping[int, RecordDifference | str],
+    differences: Mapping[int, RecordDifference | str],
     keeps_deleted: bool = False,
-    names_by_hash: t.Mapping[int, str] | None = None,
+    names_by_hash: Mapping[int, str] | None = None,
 ) -> dict[int, RecordComparison]:
     """Return the comparison result of each member, including the leader, by raft id.
 
@@ -484,7 +485,7 @@ def build_comparison_result_per_member(
 
 
 def _build_record_comparison(
-    record_count: int, difference: RecordDifference, names_by_hash: t.Mapping[int, str]
+    record_count: int, difference: RecordDifference, names_by_hash: Mapping[int, str]
 ) -> RecordComparison:
     missing = difference.missing.total()
     surplus = difference.surplus.total()
@@ -504,7 +505,7 @@ def _build_record_comparison(
     return comparison._replace(missing=missing, surplus=surplus, differing_key_prefixes=key_prefixes)
 
 
-def _intersect_hash_counts(all_counts: t.Sequence[HashCounts]) -> HashCounts:
+def _intersect_hash_counts(all_counts: Sequence[HashCounts]) -> HashCounts:
     common = all_counts[0]
     for counts in all_counts[1:]:
         common = common & counts

@@ -11,12 +11,13 @@ the other tables that this collection renders: ``[meta_runtime]``, ``[log]`` and
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Container, Mapping
 
 from ..base.untrusted import parse_non_negative_int
 from .profiles import Profile, Version
 
 Settings = dict[str, int]  # "table.key" -> value
-Config = t.Mapping[str, t.Any]
+Config = Mapping[str, t.Any]
 
 ENGINE_PORT_KEY = "storage_runtime.tcp_port"
 TOPIC_REPLICAS_KEY = "runtime.default_topic_replica_num"
@@ -61,7 +62,7 @@ def is_shard_failover_enabled(settings: Settings) -> bool:
 
 
 def resolve_effective_settings(
-    profile: Profile, config: Config, version: Version | None, env: t.Mapping[str, str] | None = None
+    profile: Profile, config: Config, version: Version | None, env: Mapping[str, str] | None = None
 ) -> Settings:
     """Return the values that the server uses with this configuration.
 
@@ -93,7 +94,7 @@ def read_settings_from_config(profile: Profile, config: Config) -> Settings:
     for path in build_new_cluster_settings(profile):
         table_name, key = path.split(".")
         table = config.get(table_name)
-        if isinstance(table, t.Mapping) and isinstance(table.get(key), int):
+        if isinstance(table, Mapping) and isinstance(table.get(key), int):
             settings[path] = table[key]
     return settings
 
@@ -107,11 +108,11 @@ def to_toml_tables(settings: Settings) -> dict[str, t.Any]:
     return tables
 
 
-def omit_settings(config: Config, paths: t.Container[str]) -> dict[str, t.Any]:
+def omit_settings(config: Config, paths: Container[str]) -> dict[str, t.Any]:
     """Return a copy of the configuration without the given ``table.key`` settings. Empty tables are kept."""
     return {
         name: {key: value for key, value in table.items() if f"{name}.{key}" not in paths}
-        if isinstance(table, t.Mapping)
+        if isinstance(table, Mapping)
         else table
         for name, table in config.items()
     }

@@ -12,6 +12,7 @@ from __future__ import annotations
 import collections
 import json
 import typing as t
+from collections.abc import Iterable, Mapping
 from urllib.parse import urlencode
 
 from .admin_lists import QOS_LEVELS, Row, encode_subscription
@@ -46,7 +47,7 @@ def can_rewind(subscription: Row) -> bool:
     return is_acknowledged and len(build_entries_path(subscription)) < _MAX_PATH_CHARACTERS
 
 
-def count_failures(metrics: t.Iterable[bytes]) -> collections.Counter[Delivery]:
+def count_failures(metrics: Iterable[bytes]) -> collections.Counter[Delivery]:
     """Return how often each delivery has failed, from the chunks of the broker's metrics.
 
     The server escapes nothing in a label, so a client can add lines. In a sum, none hides a real one.
@@ -82,7 +83,7 @@ def decode_entry_topics(reply: bytes) -> list[str]:
     return list(details["data"]["sub_data"]["push_subscribe"])
 
 
-def build_offsets_body(delivery: Delivery, offsets: t.Mapping[str, int] | None = None) -> bytes:
+def build_offsets_body(delivery: Delivery, offsets: Mapping[str, int] | None = None) -> bytes:
     """Return the request that reads a position, or that stores these offsets by shard."""
     group = f"directly_sub_{delivery.client_id}_{delivery.topic_filter}_{delivery.topic}"
     rows = [

@@ -11,6 +11,7 @@ from __future__ import annotations
 import json
 import struct
 import typing as t
+from collections.abc import Callable, Iterable
 
 from .admin_lists import Row
 from .protocol import MalformedReply
@@ -36,7 +37,7 @@ def build_shard_body(shard_name: str) -> bytes:
     return json.dumps({"shard_name": shard_name}).encode()
 
 
-def find_offsets(rows: t.Iterable[Row], shard_name: str) -> range:
+def find_offsets(rows: Iterable[Row], shard_name: str) -> range:
     """Return the offsets that can have messages; none if the server does not know the shard yet."""
     for shard in [row["shard_info"] for row in rows]:
         if shard["shard_name"] == shard_name:
@@ -58,7 +59,7 @@ def build_request(shard_name: str, offset: int) -> bytes:
     return struct.pack(">IBIBI", 1 + len(body), _REQUEST, 1, _READ, len(body)) + body
 
 
-def read_reply(read: t.Callable[[int], bytes]) -> list[Message]:
+def read_reply(read: Callable[[int], bytes]) -> list[Message]:
     """Return the messages of the next frame, or raise MalformedReply.
 
     :param read: returns this many bytes of the connection; fewer if it has ended.

@@ -11,7 +11,7 @@ without offsets keeps a subscriber from finding its first offset.
 from __future__ import annotations
 
 import struct
-import typing as t
+from collections.abc import Iterator, Mapping
 
 from .cache_updates import CacheUpdate, Resource
 from .engine_role import SYSTEM_TOPICS
@@ -40,7 +40,7 @@ _OWNER = "placement-center-internal-topics"  # the name of the schema and of the
 _SCHEMA_AVRO = 2
 
 
-def build_rules() -> t.Iterator[CacheUpdate]:
+def build_rules() -> Iterator[CacheUpdate]:
     """Yield the updates that need no stored record. The broker applies new rules once a second."""
     description = encode_string("Keeps MQTT clients away from the broker's internal topics.")
     schema = _encode_strings(TENANT, _OWNER) + struct.pack("<I", _SCHEMA_AVRO) + description
@@ -58,7 +58,7 @@ def build_rules() -> t.Iterator[CacheUpdate]:
         yield CacheUpdate(Resource.TOPIC_REWRITE_RULE, rule + bytes(16))  # the oldest rule has precedence
 
 
-def build_topics(stored: t.Mapping[str, Topic], broker_id: int) -> t.Iterator[CacheUpdate]:
+def build_topics(stored: Mapping[str, Topic], broker_id: int) -> Iterator[CacheUpdate]:
     """Yield the changed topics. A broker that is still starting would store the additional shard in raft.
 
     :param stored: the internal topics that exist, by name. These include all of CREATED_AT_START.

@@ -9,6 +9,7 @@ import datetime
 import hashlib
 import re
 import typing as t
+from collections.abc import Container
 
 WARNING_SECONDS = 14 * 86400
 WARNING_SHARE_OF_LIFETIME = 0.25  # cert-manager renews a certificate when a third is left
@@ -92,7 +93,7 @@ def _check_key(algorithm: list[bytes], public_key: bytes, private_key: bytes, mi
     return "has a kind of key other than RSA 2048, 3072 or 4096, ECDSA P-256 or P-384, and Ed25519"
 
 
-def _decode_pem(text: bytes, labels: t.Container[bytes]) -> list[tuple[bytes, bytes]]:
+def _decode_pem(text: bytes, labels: Container[bytes]) -> list[tuple[bytes, bytes]]:
     return [
         (label, base64.b64decode(b"".join(body.split()), validate=True))
         for label, body in _PEM.findall(text)

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping
 
 from ..base.aliases import Object
 from ..base.untrusted import parse_non_negative_int
@@ -34,7 +35,7 @@ LISTENERS = MQTT, MQTTS, WS, WSS = (
     Listener("ws", "websocket_port", 8083, 1887, has_tls=False, is_websocket=True),
     Listener("wss", "websockets_port", 8085, 1888, has_tls=True, is_websocket=True),
 )
-PodPorts: t.TypeAlias = t.Mapping[Listener, int]
+PodPorts: t.TypeAlias = Mapping[Listener, int]
 
 
 def parse_pod_ports(config: str) -> PodPorts:

@@ -8,6 +8,8 @@ Any input produces either a parsed result or a described failure, never an unexp
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping
+from collections.abc import Set as AbstractSet
 from dataclasses import dataclass
 
 from ..base.redact import format_safe_excerpt
@@ -35,7 +37,7 @@ class RaftGroupView:
     last_log: int | None  # index of the last log entry
     applied: int | None  # index of the last applied entry
     voters: tuple[frozenset[int], ...]  # one set of raft ids, or two during a membership change
-    nodes: t.Mapping[int, str]  # raft id -> address of every known node, including learners
+    nodes: Mapping[int, str]  # raft id -> address of every known node, including learners
     quorum_ack_ms: int | None  # time since a quorum last acknowledged the leader; only a leader reports it
     running: bool
     vote: str = ""  # the term, the raft id that the member voted for, and whether the vote is committed
@@ -54,7 +56,7 @@ def has_quorum(voter_sets: tuple[frozenset[int], ...], available_ids: set[int]) 
     return bool(voter_sets) and all(has_majority(voters, available_ids) for voters in voter_sets)
 
 
-def has_majority(voters: frozenset[int], available_ids: t.AbstractSet[int]) -> bool:
+def has_majority(voters: frozenset[int], available_ids: AbstractSet[int]) -> bool:
     return len(voters & available_ids) > len(voters) // 2
 
 
@@ -111,7 +113,7 @@ def _parse_health_reply(
 
 
 def parse_raft_status_reply(
-    profile: Profile, status: int, headers: t.Mapping[str, str], body: bytes
+    profile: Profile, status: int, headers: Mapping[str, str], body: bytes
 ) -> dict[str, RaftGroupView]:
     """Return one member's raft status, by raft group.
 
@@ -139,7 +141,7 @@ def parse_raft_status_reply(
     return {str(name): parse_raft_group_metrics(metrics) for name, metrics in payload.items()}
 
 
-def parse_raft_group_metrics(metrics: t.Mapping[str, t.Any]) -> RaftGroupView:
+def parse_raft_group_metrics(metrics: Mapping[str, t.Any]) -> RaftGroupView:
     """Parse the openraft 0.9 metrics of one raft group. A field of the wrong type counts as unknown."""
     config = _coerce_to_dict(metrics.get("membership_config"))
     membership = _coerce_to_dict(config.get("membership"))

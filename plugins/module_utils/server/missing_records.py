@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-import typing as t
+from collections.abc import Iterable
 
 CODE = "filled_by_snapshot"
 _PROBLEM = re.compile(rf"{CODE}: records are missing in raft group\(s\) (\w{{1,20}}(?:, \w{{1,20}}){{0,15}})")
@@ -16,7 +16,7 @@ def has_only_offsets(group: str) -> bool:
     return group.startswith("offset_")
 
 
-def format_problem(groups: t.Iterable[str]) -> str:
+def format_problem(groups: Iterable[str]) -> str:
     """Return the problem of the duty ``record-guard``."""
     return f"{CODE}: records are missing in raft group(s) {', '.join(sorted(set(groups)))}"
 

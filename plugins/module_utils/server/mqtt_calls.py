@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 from ..base.errors import Refused, Unreachable, end_sentence
@@ -30,7 +31,7 @@ class MqttClient:
     kube: Kube
     namespace: str
     profile: Profile
-    pods: t.Sequence[str]  # the members to ask, with the metadata group's leader first
+    pods: Sequence[str]  # the members to ask, with the metadata group's leader first
 
     def list_brokers(self) -> list[RegisteredBroker]:
         """Return the registered nodes that have the role ``broker``."""
@@ -129,7 +130,7 @@ class MqttClient:
         KeyValueClient(self.kube, self.namespace, self.profile).write(self.pods, call)
 
     def read_list(
-        self, call: GrpcCall, decode: t.Callable[[bytes], T], timeout_seconds: float | None = None
+        self, call: GrpcCall, decode: Callable[[bytes], T], timeout_seconds: float | None = None
     ) -> list[T]:
         """Return the decoded records of the first member that answers."""
         cause = "no member answers"

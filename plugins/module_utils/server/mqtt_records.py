@@ -7,6 +7,7 @@ from __future__ import annotations
 import hashlib
 import struct
 import typing as t
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 
 from .protocol import GrpcCall, MalformedReply, encode_frame, encode_message_field
@@ -206,7 +207,7 @@ class StoredTopic(t.NamedTuple):
     storage: TopicStorage
     record: bytes
 
-    def add_shards(self, names: t.Sequence[str]) -> StoredTopic:
+    def add_shards(self, names: Sequence[str]) -> StoredTopic:
         """Return a record with further shards, which the server reads but does not write to.
 
         ``topic`` stays the same.
@@ -220,7 +221,7 @@ class StoredTopic(t.NamedTuple):
         return StoredTopic(self.topic, self.storage._replace(shard_names=(*stored, *names)), record)
 
 
-def _encode_shard_names(names: t.Iterable[str], first_partition: int = 0) -> bytes:
+def _encode_shard_names(names: Iterable[str], first_partition: int = 0) -> bytes:
     return b"".join(
         struct.pack("<I", key) + encode_string(name) for key, name in enumerate(names, first_partition)
     )
@@ -256,7 +257,7 @@ def decode_stored_topic(record: bytes) -> StoredTopic:
     return StoredTopic(_build_topic(record, texts, names), storage, record)
 
 
-def _build_topic(record: bytes, texts: t.Sequence[str], shard_names: t.Iterable[str]) -> Topic:
+def _build_topic(record: bytes, texts: Sequence[str], shard_names: Iterable[str]) -> Topic:
     topic_id, tenant, name = texts
     is_being_deleted, created_at = struct.unpack("<?Q", record[-_TOPIC_TAIL_BYTES:])
     return Topic(topic_id, tenant, name, is_being_deleted, created_at, frozenset(shard_names))

@@ -9,6 +9,7 @@ The facts come from RobustMQ's source at v0.1.28 and v0.4.11, and from measureme
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 
 from .command import get_server_command
@@ -34,7 +35,7 @@ class RaftSnapshotBehavior(t.NamedTuple):
     # Set in an observation: how long a member keeps falling behind after its start, if its address changes.
     dns_cache_seconds: int = 0
     # Set in an observation: by raft group, how many more entries a log hold that is seen to work can keep.
-    hold_room_entries: t.Mapping[str, int] = {}
+    hold_room_entries: Mapping[str, int] = {}
 
     def get_missable_entries(self, group: str) -> int:
         """Return how many entries of a raft group a member may miss without needing a snapshot."""
@@ -62,7 +63,7 @@ class Profile:
     binary_path: str
     argument_templates: tuple[str, ...]  # command arguments, with {config} and {data} as path placeholders
     # Builds the configuration that all members share, from the cluster name and a map of raft id -> address.
-    base_config_builder: t.Callable[[Profile, str, dict[str, str]], dict[str, t.Any]]
+    base_config_builder: Callable[[Profile, str, dict[str, str]], dict[str, t.Any]]
     config_dir: str
     config_file: str
     data_dir: str
@@ -116,14 +117,14 @@ class Profile:
     pre_stop_command: tuple[str, ...]
     # Key of the administrator credentials -> the environment variable that overrides it in the configuration.
     # Empty if the server has no administrator.
-    admin_credential_env_vars: t.Mapping[str, str]
+    admin_credential_env_vars: Mapping[str, str]
     # Files in the data directory that identify the member. If there are none, a member can start on a copy of
     # any other member's volume.
     identity_files: tuple[str, ...]
     peers_config_key: tuple[str, ...] = ("node", "nodes")  # path of the key that lists the members
     raft_snapshots: RaftSnapshotBehavior = DEFAULT_SNAPSHOT_BEHAVIOR
     # Environment variables for the server container. The user's variables take precedence.
-    env: t.Mapping[str, str] = field(default_factory=dict)
+    env: Mapping[str, str] = field(default_factory=dict)
     # How long an acknowledged write can take to reach the disk. 0: the server syncs before it acknowledges.
     disk_flush_delay_seconds: int = 0
     listable_key_prefixes: str = ASCII_KEY_PREFIXES  # first characters of the keys that a member can list
@@ -229,7 +230,7 @@ class Profile:
             }
         return {"stdout": {"kind": "console", **level_settings}}
 
-    def build_base_config(self, cluster_name: str, peers: t.Mapping[int, str]) -> dict[str, t.Any]:
+    def build_base_config(self, cluster_name: str, peers: Mapping[int, str]) -> dict[str, t.Any]:
         """Return the configuration that all members share, before the user's settings are merged in.
 
         :param peers: raft id -> ``host:port`` of every member.
@@ -458,7 +459,7 @@ def find_server_container(spec: dict[str, t.Any], name: str) -> dict[str, t.Any]
     return max(containers, key=rank_container)
 
 
-def detect_profile_from_container(container: t.Mapping[str, t.Any]) -> Profile | None:
+def detect_profile_from_container(container: Mapping[str, t.Any]) -> Profile | None:
     """Return the profile of the server that a container starts, or None if it is unknown or ambiguous."""
     command = get_server_command(container)
     env_names = {variable["name"] for variable in container.get("env") or ()}

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 import typing as t
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from urllib.parse import unquote
 
 from ..base.redact import format_safe_excerpt
@@ -61,7 +62,7 @@ def encode_message_field(field: int, message: bytes) -> bytes:
     return bytes([field << 3 | 2]) + _encode_varint(len(message)) + message
 
 
-def encode_packed_uints_field(field: int, values: t.Iterable[int]) -> bytes:
+def encode_packed_uints_field(field: int, values: Iterable[int]) -> bytes:
     """Encode a packed repeated protobuf field of unsigned integers."""
     return encode_message_field(field, b"".join(map(_encode_varint, values)))
 
@@ -75,7 +76,7 @@ def skip_messages(body: bytes | bytearray, offset: int) -> int:
     return offset
 
 
-def parse_metadata(headers: t.Mapping[str, str], body: bytes) -> dict[str, str]:
+def parse_metadata(headers: Mapping[str, str], body: bytes) -> dict[str, str]:
     """Return a reply's headers and trailers, by their names in lower case."""
     metadata = {name.lower(): value for name, value in headers.items()}
     for flag, frame in _split_frames(body):
@@ -86,14 +87,14 @@ def parse_metadata(headers: t.Mapping[str, str], body: bytes) -> dict[str, str]:
     return metadata
 
 
-def parse_grpc_status(headers: t.Mapping[str, str], body: bytes) -> GrpcStatus:
+def parse_grpc_status(headers: Mapping[str, str], body: bytes) -> GrpcStatus:
     """Return the gRPC status from the trailers, or from the headers if the reply has no message."""
     metadata = parse_metadata(headers, body)
     message = format_safe_excerpt(unquote(metadata.get("grpc-message", "")))
     return GrpcStatus(parse_non_negative_int(metadata.get("grpc-status", "")), message)
 
 
-def raise_if_call_failed(status: int, headers: t.Mapping[str, str], body: bytes) -> None:
+def raise_if_call_failed(status: int, headers: Mapping[str, str], body: bytes) -> None:
     """Raise MalformedReply unless both the HTTP status and the gRPC status report success."""
     if status != 200:
         raise MalformedReply(f"The member answered with HTTP {status}: {format_body_excerpt(body)}.")
@@ -149,7 +150,7 @@ def format_body_excerpt(body: bytes) -> str:
     return repr(format_safe_excerpt(body[:80].decode("utf-8", "replace"))) if body else "an empty body"
 
 
-def _split_frames(body: bytes) -> t.Iterator[tuple[int, bytes]]:
+def _split_frames(body: bytes) -> Iterator[tuple[int, bytes]]:
     offset = 0
     while offset + 5 <= len(body):
         end = offset + 5 + int.from_bytes(body[offset + 1 : offset + 5], "big")
@@ -190,7 +191,7 @@ def encode_kv_get_or_delete_request(key: str) -> bytes:
     return encode_request_with_string_fields(key)
 
 
-def parse_write_reply(status: int, headers: t.Mapping[str, str], body: bytes) -> WriteResult:
+def parse_write_reply(status: int, headers: Mapping[str, str], body: bytes) -> WriteResult:
     """Parse the reply to a write. Only gRPC status 0 counts as an acknowledgement."""
     if status != 200:
         return WriteResult(False, None, f"HTTP {status}: {format_body_excerpt(body)}")
@@ -203,7 +204,7 @@ def parse_write_reply(status: int, headers: t.Mapping[str, str], body: bytes) ->
     )
 
 
-def parse_kv_get_reply(status: int, headers: t.Mapping[str, str], body: bytes) -> str:
+def parse_kv_get_reply(status: int, headers: Mapping[str, str], body: bytes) -> str:
     """Return the value in the reply to a ``Get``, or an empty string if the member does not have the key.
 
     :raises MalformedReply: the call failed, or the reply is not valid.
@@ -220,7 +221,7 @@ class GrpcCall(t.NamedTuple):
     body: bytes
 
 
-def build_remove_member_request(profile: Profile, member_id: int, voters: t.Iterable[int]) -> GrpcCall:
+def build_remove_member_request(profile: Profile, member_id: int, voters: Iterable[int]) -> GrpcCall:
     """Return the request that removes a member from the raft membership.
 
     :param voters: the current voters. Only RobustMQ 0.1, which has a single raft group, needs them.
@@ -235,7 +236,7 @@ def build_remove_member_request(profile: Profile, member_id: int, voters: t.Iter
 
 
 def build_join_cluster_request(
-    profile: Profile, member_id: int, address: str, voters: t.Iterable[int]
+    profile: Profile, member_id: int, address: str, voters: Iterable[int]
 ) -> GrpcCall:
     """Return the request that finishes adding a member to the cluster.
 
@@ -263,7 +264,7 @@ def build_add_learner_request(profile: Profile, member_id: int, address: str) ->
     return GrpcCall(profile.add_learner_path, encode_frame(learner))
 
 
-def _encode_change_membership_request(voters: t.Collection[int], retain_as_learners: bool) -> bytes:
+def _encode_change_membership_request(voters: Collection[int], retain_as_learners: bool) -> bytes:
     """Return the body of ``ChangeMembership``.
 
     :param retain_as_learners: keep the members that are no longer voters as learners.

@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
+from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 
 from . import protocol
@@ -153,13 +154,13 @@ class RecordKind(t.NamedTuple):
     """How the records of one kind are listed and compared."""
 
     list_method_path: str  # the gRPC method that lists all records of this kind for an empty request
-    extract_identity: t.Callable[[bytes], bytes | None]  # None: the record is not compared
+    extract_identity: Callable[[bytes], bytes | None]  # None: the record is not compared
     # Returns the bytes that must be equal in two copies of a record. None: only the identity is compared.
-    extract_version: t.Callable[[bytes], bytes] | None = None
+    extract_version: Callable[[bytes], bytes] | None = None
 
 
 # The names are keys in backup manifests. They are longer than one character, unlike the key prefixes.
-RECORD_KINDS: t.Mapping[str, RecordKind] = {
+RECORD_KINDS: Mapping[str, RecordKind] = {
     TOPICS: RecordKind(f"{MQTT_SERVICE}/ListTopic", _extract_topic_identity, _sort_bytes),
     USERS: RecordKind(f"{MQTT_SERVICE}/ListUser", _extract_tenant_and_name, bytes),
     SUBSCRIPTIONS: RecordKind(f"{MQTT_SERVICE}/ListSubscribe", _extract_mqtt_subscription_identity),
@@ -293,7 +294,7 @@ class ConsumerGroupCollector:
                 owner_id, self._owner_ids_by_prefix.get((tenant, prefix), owner_id)
             )
 
-    def __iter__(self) -> t.Iterator[ConsumerGroup]:
+    def __iter__(self) -> Iterator[ConsumerGroup]:
         """Yield the share groups, then the subscriptions (oldest first), then the wildcard subscriptions."""
         for (tenant, prefix), owner_id in sorted(
             self._owner_ids_by_prefix.items(), key=lambda item: item[::-1]

@@ -9,7 +9,7 @@ The agent's duty ``message-retention`` therefore shortens it in the broker's mem
 from __future__ import annotations
 
 import re
-import typing as t
+from collections.abc import Iterable
 
 from ..base.timing import MAX_RETENTION_SECONDS, MIN_RETENTION_SECONDS
 from . import protocol
@@ -31,7 +31,7 @@ def build_read_request(profile: Profile) -> GrpcCall:
     return GrpcCall(f"{profile.kv_service}/GetPrefix", protocol.encode_request_with_string_fields(KEY))
 
 
-def parse_seconds(values: t.Iterable[bytes]) -> int:
+def parse_seconds(values: Iterable[bytes]) -> int:
     """Return the stored retention. This ignores a value that is not valid."""
     match = _VALUE.search(b"".join(values))
     return (

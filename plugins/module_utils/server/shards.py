@@ -16,6 +16,7 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from ..base.redact import sanitize_line
 from . import protocol
@@ -79,12 +80,12 @@ def has_message_storage(profile: Profile) -> bool:
     return profile.engine_port is not None
 
 
-def find_nodes_with_client_topics(shards: t.Iterable[Shard]) -> set[int]:
+def find_nodes_with_client_topics(shards: Iterable[Shard]) -> set[int]:
     """Return the ids of the nodes to which a broker writes clients' messages."""
     return {shard.leader for shard in shards if shard.topic not in _TOPICS_WITHOUT_CLIENT_MESSAGES}
 
 
-def format_topics(topics: t.Iterable[str], limit: int = MAX_TOPICS_SHOWN) -> str:
+def format_topics(topics: Iterable[str], limit: int = MAX_TOPICS_SHOWN) -> str:
     """Return the distinct topic names as one printable line, such as ``a, b and 3 more``."""
     names = sorted(set(topics))
     shown = ", ".join(sanitize_line(name, MAX_TOPIC_LENGTH) for name in names[:limit])
@@ -100,7 +101,7 @@ def build_offsets_request(name: str, segment: int = 0) -> protocol.GrpcCall:
     return protocol.GrpcCall("/broker.BrokerService/QueryReplicaLeo", protocol.encode_frame(message))
 
 
-def decode_offsets(messages: t.Sequence[bytes]) -> OffsetRange | None:
+def decode_offsets(messages: Sequence[bytes]) -> OffsetRange | None:
     """Return the offsets in a reply, or None if the node has no record of the shard.
 
     :raises MalformedReply: the reply is not a valid answer.
@@ -123,7 +124,7 @@ def build_unregister_node_request(node_id: int) -> protocol.GrpcCall:
     return protocol.GrpcCall(path, protocol.encode_frame(protocol.encode_uint_field(3, node_id)))
 
 
-def split_grpc_reply_into_messages(status: int, headers: t.Mapping[str, str], body: bytes) -> list[bytes]:
+def split_grpc_reply_into_messages(status: int, headers: Mapping[str, str], body: bytes) -> list[bytes]:
     """Return the messages of a gRPC-web reply.
 
     :raises MalformedReply: the call failed, or the reply is incomplete.
@@ -141,7 +142,7 @@ def split_grpc_reply_into_messages(status: int, headers: t.Mapping[str, str], bo
     return messages
 
 
-def decode_shards(segment_messages: t.Iterable[bytes], shard_messages: t.Iterable[bytes]) -> list[Shard]:
+def decode_shards(segment_messages: Iterable[bytes], shard_messages: Iterable[bytes]) -> list[Shard]:
     """Decode the ``ListSegment`` and ``ListShard`` replies into one Shard per segment, sorted by name.
 
     Segments that the server is deleting are omitted. If a shard's topic is unknown, the shard's name is used
@@ -175,7 +176,7 @@ def decode_shards(segment_messages: t.Iterable[bytes], shard_messages: t.Iterabl
     return sorted(shards)
 
 
-def list_records(messages: t.Iterable[bytes]) -> t.Iterator[bytes]:
+def list_records(messages: Iterable[bytes]) -> Iterator[bytes]:
     """Yield the bincode records of a reply that is a list.
 
     :raises MalformedReply: the reply contains something else.
@@ -236,7 +237,7 @@ def _read_id_and_host(record: bytes, reader: ByteReader) -> tuple[int, str]:
         reader.read_string()
 
 
-def decode_broker_hosts(messages: t.Iterable[bytes]) -> list[str]:
+def decode_broker_hosts(messages: Iterable[bytes]) -> list[str]:
     """Decode a ``NodeList`` reply into the untrusted host names of the nodes with the role ``broker``.
 
     :raises MalformedReply: the reply is not a list of nodes.
@@ -305,7 +306,7 @@ def decode_protobuf_fields(message: bytes) -> dict[int, int | bytes]:
     return dict(_iter_protobuf_fields(message))
 
 
-def _iter_protobuf_fields(message: bytes) -> t.Iterator[tuple[int, int | bytes]]:
+def _iter_protobuf_fields(message: bytes) -> Iterator[tuple[int, int | bytes]]:
     reader = ByteReader(message)
     while not reader.is_at_end():
         number, wire_type = divmod(reader.read_varint(), 8)
@@ -335,7 +336,7 @@ class _Segment(t.NamedTuple):
     number: int
     replicas: tuple[int, ...]
     state: _SegmentState
-    layout_reader: t.Callable[[ByteReader], _SegmentState]
+    layout_reader: Callable[[ByteReader], _SegmentState]
 
 
 def _read_segment_state_v0_4_5(reader: ByteReader) -> _SegmentState:

@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import collections
 import typing as t
+from collections.abc import Callable, Iterable, Sequence
 
 from . import shards
 from .mqtt_records import TENANT, Subscription, build_request, decode_subscription
@@ -52,7 +53,7 @@ class ShareGroup(t.NamedTuple):
 class ListReader(t.Protocol):
     """A function that returns the decoded records of a list."""
 
-    def __call__(self, call: GrpcCall, decode: t.Callable[[bytes], T], /) -> t.Iterable[T]: ...
+    def __call__(self, call: GrpcCall, decode: Callable[[bytes], T], /) -> Iterable[T]: ...
 
 
 def decode_group(record: bytes) -> ShareGroup:
@@ -78,7 +79,7 @@ class GroupPlan(t.NamedTuple):
     is_full: bool  # rows are missing, but the list of groups may not grow
     to_delete: list[ShareGroup]
     unserved: list[str]  # the clients' groups that the broker does not lead; created last
-    excess: t.Sequence[str] = ()  # the stored groups that would keep a server from starting
+    excess: Sequence[str] = ()  # the stored groups that would keep a server from starting
 
     @property
     def tenant_suffix(self) -> str:
@@ -123,7 +124,7 @@ def read_plans(read_list: ListReader, broker: int, reads_subscriptions: bool = T
 
 
 def plan_groups(
-    groups: t.Iterable[ShareGroup], subscriptions: t.Iterable[Subscription], nodes: set[int], broker: int
+    groups: Iterable[ShareGroup], subscriptions: Iterable[Subscription], nodes: set[int], broker: int
 ) -> list[GroupPlan]:
     """Return a plan for the default tenant, and for each other tenant that has shared subscriptions.
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 import json
 import re
 import typing as t
+from collections.abc import Iterator, Mapping
 
 from ..base.compat import tomllib
 
@@ -27,7 +28,7 @@ def parse(text: str) -> dict[str, t.Any]:
         raise ValueError("The document is nested too deeply") from None
 
 
-def render(table: t.Mapping[str, t.Any]) -> str:
+def render(table: Mapping[str, t.Any]) -> str:
     """Return nested tables as a TOML document.
 
     :raises TypeError: TOML cannot represent one of the values, for example ``None``.
@@ -35,7 +36,7 @@ def render(table: t.Mapping[str, t.Any]) -> str:
     return "\n\n".join(_render_sections(table, ())) + "\n"
 
 
-def _render_sections(table: t.Mapping[str, t.Any], path: tuple[str, ...]) -> t.Iterator[str]:
+def _render_sections(table: Mapping[str, t.Any], path: tuple[str, ...]) -> Iterator[str]:
     """Yield the TOML text of the table (its header and values), then the text of each subtable."""
     header = []
     if path:
@@ -59,7 +60,7 @@ def _needs_table_header(value: object) -> bool:
 
     A dict with numeric keys, such as the list of raft peers, is written as an inline table instead.
     """
-    if not isinstance(value, t.Mapping):
+    if not isinstance(value, Mapping):
         return False
     return not all(str(key).isdigit() for key in value)
 
@@ -85,7 +86,7 @@ def format_value(value: object) -> str:
         return quote_string(value)
     if isinstance(value, (list, tuple)):
         return f"[{', '.join(map(format_value, value))}]"
-    if isinstance(value, t.Mapping):
+    if isinstance(value, Mapping):
         pairs = [f"{_format_key(key)} = {format_value(item)}" for key, item in value.items()]
         return f"{{ {', '.join(pairs)} }}" if pairs else "{}"
     raise TypeError(f"TOML cannot represent the value {value!r}.")

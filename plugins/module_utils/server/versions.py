@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-import typing as t
+from collections.abc import Collection, Iterable
 
 from ..base.errors import Refused
 from .config_keys import format_version
@@ -57,7 +57,7 @@ def _parse_repository_name(image: str) -> str:
 
 def check_version_change(
     profile: Profile,
-    running_images: t.Collection[str],
+    running_images: Collection[str],
     target_image: str,
     allow_downgrade: bool,
     allow_unknown_version: bool,
@@ -115,7 +115,7 @@ def check_version_change(
     return refusals
 
 
-def check_storage_format(profile: Profile, data_images: t.Iterable[str], target_image: str) -> list[Refused]:
+def check_storage_format(profile: Profile, data_images: Iterable[str], target_image: str) -> list[Refused]:
     """Return an error if the target image stores data in another format than one of ``data_images``.
 
     The list is empty if the formats are the same. Images without a version in their tag are not compared.

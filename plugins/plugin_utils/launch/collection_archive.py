@@ -9,7 +9,7 @@ import importlib
 import io
 import pathlib
 import tarfile
-import typing as t
+from collections.abc import Iterable
 
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.launch.module_start import (
     PLUGINS_FOLDER,
@@ -47,7 +47,7 @@ def build_archive() -> bytes:
     return gzip.compress(buffer.getvalue(), compresslevel=6, mtime=0)
 
 
-def _read_files(collection: str, folder: pathlib.Path, patterns: t.Iterable[str]) -> dict[str, bytes]:
+def _read_files(collection: str, folder: pathlib.Path, patterns: Iterable[str]) -> dict[str, bytes]:
     return {
         f"ansible_collections/{collection}/{path.relative_to(folder)}": path.read_bytes()
         for pattern in patterns

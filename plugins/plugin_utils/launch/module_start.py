@@ -19,6 +19,7 @@ import pathlib
 import sys
 import tempfile
 import typing as t
+from collections.abc import Iterator, Mapping
 
 from ansible import constants
 from ansible.plugins.action import ActionBase
@@ -53,7 +54,7 @@ class LaunchingAction(ActionBase):
         with _provide_launch_script(self._task) as name:
             return super()._execute_module(module_name=name, task_vars=task_vars, **options)
 
-    def _read_shared_options(self, task_vars: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    def _read_shared_options(self, task_vars: Mapping[str, t.Any]) -> dict[str, t.Any]:
         """Return the options that ``pc_`` variables set for a role's module in a user's own play."""
         if not shared_options.is_own_play(task_vars):
             return {}
@@ -77,7 +78,7 @@ def _is_own_python(path: str) -> bool:
 
 
 @contextlib.contextmanager
-def _provide_launch_script(task: t.Any) -> t.Iterator[str]:
+def _provide_launch_script(task: t.Any) -> Iterator[str]:
     """Yield the name of a temporary module that launches the task's module."""
     module = module_loader.find_plugin_with_context(task.action, collection_list=task.collections)
     arguments = {
@@ -125,7 +126,7 @@ def is_local(action: ActionBase) -> bool:
 
 
 @contextlib.contextmanager
-def set_environment_variable(action: ActionBase, name: str, value: str) -> t.Iterator[None]:
+def set_environment_variable(action: ActionBase, name: str, value: str) -> Iterator[None]:
     """Set an environment variable for a module that starts during the block."""
     task = action._task
     environment = task.environment

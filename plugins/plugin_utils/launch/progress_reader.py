@@ -20,6 +20,7 @@ import os
 import tempfile
 import threading
 import typing as t
+from collections.abc import Iterator, Mapping
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.aliases import (
@@ -50,14 +51,14 @@ class ProgressAction(module_start.LaunchingAction):
         return result
 
 
-def _has_secret_variable(template: t.Mapping[str, t.Any]) -> bool:
+def _has_secret_variable(template: Mapping[str, t.Any]) -> bool:
     """Return whether a pod template has an environment variable that looks like a secret."""
     variables = [container.get("env") for container in template.get("spec", {}).get("containers", ())]
     return bool(Redactor().redact_object(variables) != variables)
 
 
 @contextlib.contextmanager
-def print_wait_reminders(action: ActionBase) -> t.Iterator[None]:
+def print_wait_reminders(action: ActionBase) -> Iterator[None]:
     """Print the progress of a module during the block, without using the option ``progress_file``."""
     task = action._task
     if task.async_val or task.no_log or not module_start.is_local(action):
@@ -71,7 +72,7 @@ def print_wait_reminders(action: ActionBase) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def _print_progress_file() -> t.Iterator[str]:
+def _print_progress_file() -> Iterator[str]:
     """Yield the path of a new progress file, and print its lines until the block ends."""
     with tempfile.TemporaryDirectory(prefix="pc-progress-") as folder:
         path, ended = os.path.join(folder, "lines"), threading.Event()

@@ -11,7 +11,8 @@ from __future__ import annotations
 import dataclasses
 import re
 import shlex
-import typing as t
+from collections.abc import Callable, Collection, Container, Iterable, Mapping, Sequence
+from collections.abc import Set as AbstractSet
 
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.run_arguments import (
     Connection,
@@ -75,19 +76,19 @@ SHELL_SYNTAX = re.compile(r"""[;&|$`<>()\\"'\n]""")
 class ClusterArguments:
     """What a command needs to reach the cluster of the current run, with the same settings."""
 
-    variables: t.Mapping[str, str]  # pc_hosts, pc_namespace and pc_name
+    variables: Mapping[str, str]  # pc_hosts, pc_namespace and pc_name
     connection: Connection = dataclasses.field(default_factory=Connection)
     playbook_folder: str = ""  # empty if playbooks are started by their full names
-    inventories: t.Sequence[str] = ()
-    vault_options: t.Sequence[str] = ()
-    extra_vars: t.Sequence[ExtraVar] = ()
-    given_names: t.AbstractSet[str] = frozenset()  # the pc_ variables that have a value, from any source
+    inventories: Sequence[str] = ()
+    vault_options: Sequence[str] = ()
+    extra_vars: Sequence[ExtraVar] = ()
+    given_names: AbstractSet[str] = frozenset()  # the pc_ variables that have a value, from any source
     # False in AWX and in a user's own playbook, where variables can come from other places.
     is_command_line_complete: bool = False
     check_mode: bool = False
-    list_used_variables: t.Callable[[str], t.Container[str]] = lambda _playbook: ()
+    list_used_variables: Callable[[str], Container[str]] = lambda _playbook: ()
     # The variables that get the run's values from the files and inventories above, or by default.
-    implied_names: t.AbstractSet[str] = frozenset()
+    implied_names: AbstractSet[str] = frozenset()
 
     def list_unprintable_variables(self) -> list[str]:
         """Return the ``-e`` variables and files that commands leave out."""
@@ -96,7 +97,7 @@ class ClusterArguments:
 
 
 def build_playbook_command(
-    target: ClusterArguments, playbook: str, settings: t.Mapping[str, str], extra_vars: t.Sequence[ExtraVar]
+    target: ClusterArguments, playbook: str, settings: Mapping[str, str], extra_vars: Sequence[ExtraVar]
 ) -> str:
     """Return an ansible-playbook command line that runs the playbook on the target cluster."""
     folder = target.playbook_folder
@@ -113,7 +114,7 @@ def build_playbook_command(
 
 
 def _choose_cluster_variables(
-    target: ClusterArguments, settings: t.Mapping[str, str], extra_vars: t.Sequence[ExtraVar]
+    target: ClusterArguments, settings: Mapping[str, str], extra_vars: Sequence[ExtraVar]
 ) -> dict[str, str]:
     """Return the variables that a command must set to reach the target cluster.
 
@@ -128,7 +129,7 @@ def _choose_cluster_variables(
     return {name: value for name, value in values.items() if name not in implied}
 
 
-def build_rerun_command(target: ClusterArguments, playbook: str, settings: t.Mapping[str, str]) -> str:
+def build_rerun_command(target: ClusterArguments, playbook: str, settings: Mapping[str, str]) -> str:
     """Return the command line that repeats the current run with ``settings`` as additional variables.
 
     If the run's own arguments are unknown or may contain a secret, return a sentence that says what to add.
@@ -144,7 +145,7 @@ def build_rerun_command(target: ClusterArguments, playbook: str, settings: t.Map
     return f"{REPEAT_INSTRUCTION} and add: {added}" if added else f"{REPEAT_INSTRUCTION}."
 
 
-def describe_omitted_settings(target: ClusterArguments, offered: t.Iterable[str]) -> str:
+def describe_omitted_settings(target: ClusterArguments, offered: Iterable[str]) -> str:
     """Return a sentence that names the run's settings that the offered commands lack; empty if none."""
     names = [*target.connection.secret_names, *(f"-e {name}" for name in target.list_unprintable_variables())]
     if not names or all(command.startswith(REPEAT_INSTRUCTION) for command in offered):
@@ -156,7 +157,7 @@ def describe_omitted_settings(target: ClusterArguments, offered: t.Iterable[str]
 
 
 def build_commands_from_hint(
-    hint: str, literals: t.Collection[str], target: ClusterArguments, current: str
+    hint: str, literals: Collection[str], target: ClusterArguments, current: str
 ) -> list[str]:
     """Return ready-to-paste commands for the playbooks and kubectl calls in a hint, in the same order.
 
@@ -187,7 +188,7 @@ def build_commands_from_hint(
 
 
 def build_follow_up_command(
-    target: ClusterArguments, playbook: str, settings: t.Mapping[str, str], current: str
+    target: ClusterArguments, playbook: str, settings: Mapping[str, str], current: str
 ) -> str:
     """Return the command line for a playbook other than the running one, which is ``current``.
 
@@ -236,7 +237,7 @@ def _has_deploy_variables(target: ClusterArguments) -> bool:
 
 
 def _find_playbooks_in_sentence(
-    sentence: str, literals: t.Collection[str], current: str
+    sentence: str, literals: Collection[str], current: str
 ) -> list[tuple[str, dict[str, str]]]:
     """Return a (playbook, variables) pair for each playbook that one sentence of a hint says to run."""
     mentions = [

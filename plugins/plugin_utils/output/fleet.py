@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Collection, Iterable, Mapping
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.redact import sanitize_line
 
@@ -26,7 +27,7 @@ class ClusterResultLine(t.NamedTuple):
 
 
 def update_cluster_line(
-    host: str, action: str, result: t.Mapping[str, t.Any], failed: bool, before: ClusterResultLine | None
+    host: str, action: str, result: Mapping[str, t.Any], failed: bool, before: ClusterResultLine | None
 ) -> ClusterResultLine | None:
     """Return the cluster's table line, updated with a new task result.
 
@@ -58,7 +59,7 @@ def update_cluster_line(
     return ClusterResultLine(host, good, _to_one_line(word or "ok"), _to_one_line(text or ""))
 
 
-def list_fleet_lines(clusters: t.Iterable[t.Mapping[str, t.Any]]) -> list[ClusterResultLine]:
+def list_fleet_lines(clusters: Iterable[Mapping[str, t.Any]]) -> list[ClusterResultLine]:
     """Return a line for each entry in the ``clusters`` result of pc_fleet."""
     return [
         ClusterResultLine(
@@ -73,7 +74,7 @@ def build_unreachable_host_line(host: str, text: str) -> ClusterResultLine:
     return ClusterResultLine(host, False, "unreachable", _to_one_line(text))
 
 
-def format_table(lines: t.Collection[ClusterResultLine], play_hosts: t.Collection[str]) -> list[str]:
+def format_table(lines: Collection[ClusterResultLine], play_hosts: Collection[str]) -> list[str]:
     """Return the table of results as lines of text, one per cluster, with failures first.
 
     :param play_hosts: all hosts of the play, including hosts that the play never reached.

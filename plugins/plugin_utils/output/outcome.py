@@ -7,13 +7,14 @@ from __future__ import annotations
 import itertools
 import re
 import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.redact import sanitize_line
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipt import (
     format_receipt_filename,
 )
 
-Result = t.Mapping[str, t.Any]
+Result = Mapping[str, t.Any]
 
 MAX_MESSAGE_LENGTH = 400  # characters of a message
 SEE_OUTPUT = "See the job output."
@@ -24,7 +25,7 @@ NO_RESULT: Result = {"failed": True, "msg": f"The run ended before its first ste
 
 
 def build_job_artifact(
-    results: t.Iterable[Result],
+    results: Iterable[Result],
     host: str,
     evidence: Result | None = None,
     way_back: Result | None = None,
@@ -77,7 +78,7 @@ def build_stats_by_host(host: str, playbook: str, artifact: Result) -> dict[str,
     return {"data": data, "per_host": False, "aggregate": True}
 
 
-def build_fleet_stats(results: t.Iterable[Result]) -> dict[str, t.Any]:
+def build_fleet_stats(results: Iterable[Result]) -> dict[str, t.Any]:
     """Return the same ``ansible_stats`` for every host in the results of pc_fleet."""
     by_host = {
         entry["host"]: {"fleet": build_job_artifact([entry["health"]], entry["host"])}
@@ -87,12 +88,12 @@ def build_fleet_stats(results: t.Iterable[Result]) -> dict[str, t.Any]:
     return {"data": {CLUSTERS_ARTIFACT: by_host}, "per_host": False, "aggregate": True}
 
 
-def find_last_state(results: t.Iterable[Result]) -> str:
+def find_last_state(results: Iterable[Result]) -> str:
     """Return the last state that a task has reported; empty if none has."""
     return ["", *filter(None, map(_get_state, results))][-1]
 
 
-def _find_unfinished_update(results: t.Iterable[Result]) -> str:
+def _find_unfinished_update(results: Iterable[Result]) -> str:
     state = find_last_state(results)
     return state if state in ("canary", "paused", "unfinished") else ""
 
@@ -126,7 +127,7 @@ def _get_receipt_filename(result: Result) -> str:
     return str(result.get("receipt_path") or "").rpartition("/")[2]
 
 
-def _build_message(main_result: Result, earlier: t.Iterable[Result]) -> str:
+def _build_message(main_result: Result, earlier: Iterable[Result]) -> str:
     """Return one line with the main result's text, followed by what the earlier tasks changed."""
     changes = [text for each in earlier if each.get("changed") for text in _list_sentences(each)]
     ending = _shorten(changes, MAX_MESSAGE_LENGTH // 2)
@@ -152,7 +153,7 @@ def _list_sentences(result: Result) -> list[str]:
     return [each for each in (*sentences, " ".join(hint.split())) if each]
 
 
-def _shorten(sentences: t.Sequence[str], max_length: int) -> str:
+def _shorten(sentences: Sequence[str], max_length: int) -> str:
     """Return as many complete sentences as fit, and refer to the job output for the others."""
     kept, ending = sentences[:max_length], ""  # the limit bounds the loop
     while len(kept) > 1 and len(_join([*kept, ending])) > max_length:
@@ -161,7 +162,7 @@ def _shorten(sentences: t.Sequence[str], max_length: int) -> str:
     return sanitize_line(line if len(line) <= max_length else kept[0], max_length)
 
 
-def _join(sentences: t.Iterable[str]) -> str:
+def _join(sentences: Iterable[str]) -> str:
     """Return one line, with a semicolon after each part that has no final punctuation."""
     *first, last = [*filter(None, sentences)] or [""]
     return " ".join([*(each if each[-1] in ".:…" else f"{each};" for each in first), last])

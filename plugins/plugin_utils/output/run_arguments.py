@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import re
 import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.redact import Redactor
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.connection import AUTH_SPEC
@@ -50,9 +51,9 @@ class ExtraVar(t.NamedTuple):
 class Connection(t.NamedTuple):
     """How another run gets the same connection to the API server."""
 
-    variables: t.Mapping[str, str] = {}  # pc_kubeconfig and pc_context
-    environment: t.Mapping[str, str] = {}
-    secret_names: t.Sequence[str] = ()  # the environment variables that the user must set again
+    variables: Mapping[str, str] = {}  # pc_kubeconfig and pc_context
+    environment: Mapping[str, str] = {}
+    secret_names: Sequence[str] = ()  # the environment variables that the user must set again
 
 
 def format_extra_var(name: str, value: t.Any) -> str:
@@ -82,7 +83,7 @@ def is_inline_kubeconfig(value: object) -> bool:
     return bool(value) and (not isinstance(value, str) or kubeconfig.is_content(value))
 
 
-def describe_environment(options: t.Mapping[str, t.Any], env: t.Mapping[str, str]) -> Connection:
+def describe_environment(options: Mapping[str, t.Any], env: Mapping[str, str]) -> Connection:
     """Return the modules' connection options and the run's environment as environment variables only."""
     values = {f"K8S_AUTH_{name.upper()}": auth.get_option(options, env, name) for name in AUTH_SPEC}
     if not values["K8S_AUTH_KUBECONFIG"]:
@@ -105,7 +106,7 @@ def describe_environment(options: t.Mapping[str, t.Any], env: t.Mapping[str, str
     return Connection({}, environment, secret_names)
 
 
-def describe_connection(options: t.Mapping[str, t.Any], env: t.Mapping[str, str]) -> Connection:
+def describe_connection(options: Mapping[str, t.Any], env: Mapping[str, str]) -> Connection:
     """Return the connection, with the kubeconfig and context as variables, which override an inventory."""
     connection = describe_environment(options, env)
     environment = dict(connection.environment)
@@ -121,7 +122,7 @@ def describe_connection(options: t.Mapping[str, t.Any], env: t.Mapping[str, str]
     return Connection(variables, environment, connection.secret_names)
 
 
-def is_kubeconfig_stored(unrendered: object, extra_vars: t.Iterable[ExtraVar]) -> bool:
+def is_kubeconfig_stored(unrendered: object, extra_vars: Iterable[ExtraVar]) -> bool:
     """Return whether another run gets this ``pc_kubeconfig`` from the same variables files and inventory."""
     is_typed = any(each.name == "pc_kubeconfig" or not each.argument for each in extra_vars)
     return bool(unrendered) and not is_typed and not ENVIRONMENT_LOOKUP.search(str(unrendered))

@@ -7,6 +7,7 @@ from __future__ import annotations
 import dataclasses
 import re
 import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import end_sentence
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.reasons import get_rule
@@ -18,7 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.m
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import commands
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.outcome import find_last_state
 
-Result = t.Mapping[str, t.Any]
+Result = Mapping[str, t.Any]
 
 NO_RESULT: Result = {"failed": True, "msg": "The run ended before its first step. See the error above."}
 WARNING_BY_BACKUP_LEVEL = {
@@ -88,9 +89,9 @@ class PlaybookRun:
     """The input for a playbook's final summary: the task results of one role on one cluster."""
 
     operation: str  # the playbook's name; empty if it is unknown
-    results: t.Sequence[Result]  # the registered results, with the main result last
+    results: Sequence[Result]  # the registered results, with the main result last
     target: commands.ClusterArguments
-    notes: t.Sequence[str] = ()
+    notes: Sequence[str] = ()
     check_mode: bool = False
     ambiguity: str = ""  # why the user may have meant another cluster; empty if the target is clear
     screen_shown: bool = False  # the results' status screens, which have the warnings, were printed
@@ -157,7 +158,7 @@ def format_row(row: SummaryRow) -> str:
     return f"  {label:<10} {row.text}"
 
 
-def _describe_success(run: PlaybookRun, results: t.Sequence[Result]) -> list[SummaryRow]:
+def _describe_success(run: PlaybookRun, results: Sequence[Result]) -> list[SummaryRow]:
     last = results[-1]
     if run.check_mode and run.operation not in READ_ONLY:
         outcome = "check mode, nothing was changed"
@@ -183,7 +184,7 @@ def _describe_success(run: PlaybookRun, results: t.Sequence[Result]) -> list[Sum
     ]
 
 
-def _describe_end(run: PlaybookRun, results: t.Sequence[Result]) -> str:
+def _describe_end(run: PlaybookRun, results: Sequence[Result]) -> str:
     """Return how a successful run has left the release of members and broker."""
     state = find_last_state(results)
     if state in ("canary", "paused", "rolled_back"):
@@ -196,7 +197,7 @@ def _describe_end(run: PlaybookRun, results: t.Sequence[Result]) -> str:
     )
 
 
-def _describe_failure(failure: Result, results: t.Sequence[Result]) -> list[SummaryRow]:
+def _describe_failure(failure: Result, results: Sequence[Result]) -> list[SummaryRow]:
     outcome = "FAILED"
     if failure.get("reason"):
         outcome += f" with reason code {failure['reason']}"
@@ -216,7 +217,7 @@ def _describe_failure(failure: Result, results: t.Sequence[Result]) -> list[Summ
     rows = [SummaryRow("Result", outcome), *(SummaryRow("Done", text) for text in completed)]
     rows.append(SummaryRow("Error", message))
     for problem in [*refusals, *(failure.get("reasons") or [])]:
-        if isinstance(problem, t.Mapping) and not _is_same_problem(problem.get("message", ""), message):
+        if isinstance(problem, Mapping) and not _is_same_problem(problem.get("message", ""), message):
             hint = problem.get("hint") or ""
             rows.append(
                 SummaryRow(
@@ -231,18 +232,18 @@ def _is_same_problem(text: str, error: str) -> bool:
     return text in error or (bool(error) and error in text)
 
 
-def _has_changed(results: t.Iterable[Result]) -> bool:
+def _has_changed(results: Iterable[Result]) -> bool:
     return any(result.get("changed") for result in results)
 
 
 def _format_warning_or_error(finding: str | Result, hint: str = "") -> str:
-    if not isinstance(finding, t.Mapping):
+    if not isinstance(finding, Mapping):
         return str(finding).strip()
     text = ": ".join(filter(None, (finding.get("code") or finding.get("reason"), finding.get("message"))))
     return f"{end_sentence(text)} {hint}" if hint else text
 
 
-def _describe_warnings(run: PlaybookRun, warnings: t.Sequence[str]) -> list[SummaryRow]:
+def _describe_warnings(run: PlaybookRun, warnings: Sequence[str]) -> list[SummaryRow]:
     """Return a row for each warning. Warnings that a status screen has shown are only counted."""
     shown = {
         text
@@ -260,7 +261,7 @@ def _describe_warnings(run: PlaybookRun, warnings: t.Sequence[str]) -> list[Summ
 def _list_warnings(result: Result) -> list[str]:
     receipt = result.get("receipt") or {}
     findings = [finding for each in (result, receipt) for finding in each.get("concerns") or ()]
-    if all(isinstance(finding, t.Mapping) for finding in findings):
+    if all(isinstance(finding, Mapping) for finding in findings):
         findings = merge_by_code(findings)
     warnings = [_format_warning_or_error(finding) for finding in [*findings, *(result.get("warnings") or ())]]
     is_new_backup = result.get("id") and result.get("state") == "done"
@@ -334,7 +335,7 @@ def _format_client_impact(clients: Result) -> str:
     return f"{figures} at most" if clients["flowing"] else f"{figures} so far; messages do not flow yet"
 
 
-def _format_lost_raft_entries(groups: t.Sequence[Result]) -> str:
+def _format_lost_raft_entries(groups: Sequence[Result]) -> str:
     losses = [f"{each['entries']} raft log entries of {each['group']}" for each in groups if each["entries"]]
     if unknown := [each["group"] for each in groups if each["entries"] is None]:
         losses.append(
@@ -380,7 +381,7 @@ def _is_stopped_by_updated_member(run: PlaybookRun, failure: Result) -> bool:
 
 
 def _suggest_next_step_after_success(
-    run: PlaybookRun, result: Result, warnings: t.Sequence[str]
+    run: PlaybookRun, result: Result, warnings: Sequence[str]
 ) -> tuple[str, list[str]]:
     """Return advice on what to do after a successful run, and the commands to paste for it."""
     state = result.get("state")
@@ -406,7 +407,7 @@ def _suggest_next_step_after_success(
     return advice, commands.build_commands_from_hint(advice, (), run.target, run.operation)
 
 
-def _choose_advice_after_success(run: PlaybookRun, result: Result, warnings: t.Sequence[str]) -> str:
+def _choose_advice_after_success(run: PlaybookRun, result: Result, warnings: Sequence[str]) -> str:
     state = result.get("state")
     if result.get("healthy") is False:
         steps = (reason.get("next") for reason in result.get("reasons") or ())
@@ -460,7 +461,7 @@ def _suggest_step_after_backup(result: Result) -> str:
     return f"To test that the backup can be restored, run the drill playbook with pc_backup_id={backup_id}."
 
 
-def _suggest_step_for_brokers(run: PlaybookRun, result: Result, warnings: t.Sequence[str]) -> str:
+def _suggest_step_for_brokers(run: PlaybookRun, result: Result, warnings: Sequence[str]) -> str:
     """Return what the MQTT service needs after a successful run; empty if it needs nothing."""
     if run.operation == "restore" and result.get("changed") and not result.get("managed_broker"):
         return (

@@ -14,6 +14,7 @@ import os
 import pathlib
 import time
 import typing as t
+from collections.abc import Mapping
 
 from ansible import constants
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.ansible_compat import (
@@ -23,13 +24,13 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output i
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.commands import COLLECTION
 
 
-def start(task_vars: t.Mapping[str, t.Any]) -> None:
+def start(task_vars: Mapping[str, t.Any]) -> None:
     """Start the host's timer from zero."""
     with contextlib.suppress(OSError):  # a full disk must not stop an operation
         _locate_file(task_vars).write_text(str(time.monotonic()), encoding="ascii")
 
 
-def start_with_role(task: t.Any, task_vars: t.Mapping[str, t.Any]) -> None:
+def start_with_role(task: t.Any, task_vars: Mapping[str, t.Any]) -> None:
     """Start the host's timer unless it is running, if the task's role will print a summary."""
     if IS_ANSIBLE_TESTED:
         has_summary = terminal.is_followed_by_summary(task, task_vars)
@@ -39,7 +40,7 @@ def start_with_role(task: t.Any, task_vars: t.Mapping[str, t.Any]) -> None:
         start(task_vars)
 
 
-def stop(task_vars: t.Mapping[str, t.Any]) -> float:
+def stop(task_vars: Mapping[str, t.Any]) -> float:
     """Return the seconds since the host's timer started, or 0 if no task has started it.
 
     In a role that another role has included, the timer keeps running for the outer role's summary.
@@ -52,7 +53,7 @@ def stop(task_vars: t.Mapping[str, t.Any]) -> float:
     return seconds
 
 
-def _locate_file(task_vars: t.Mapping[str, t.Any]) -> pathlib.Path:
+def _locate_file(task_vars: Mapping[str, t.Any]) -> pathlib.Path:
     """Return the host's file. Runs that one process has forked share the folder, so the name has the PID."""
     host = hashlib.sha256(ascii(str(task_vars.get("inventory_hostname"))).encode()).hexdigest()
     return pathlib.Path(constants.DEFAULT_LOCAL_TMP, f"pc-started-{os.getppid()}-{host}")

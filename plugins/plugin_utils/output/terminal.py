@@ -11,6 +11,7 @@ import io
 import os
 import sys
 import typing as t
+from collections.abc import Iterable, Mapping
 
 from ansible import constants
 from ansible.utils.color import stringc
@@ -51,7 +52,7 @@ def print_document(text: str) -> None:
     _display(text)
 
 
-def print_summary(subject: str, rows: t.Iterable[run_summary.SummaryRow]) -> None:
+def print_summary(subject: str, rows: Iterable[run_summary.SummaryRow]) -> None:
     """Print a summary in one call, so that the summaries of several hosts do not mix."""
     lines = [sanitize_line(f"Summary of {subject}")]
     for row in rows:
@@ -74,7 +75,7 @@ def _display(text: str, color: str | None = None) -> None:
         Display().display(text, **options)
 
 
-def is_followed_by_summary(task: t.Any, task_vars: t.Mapping[str, t.Any]) -> bool:
+def is_followed_by_summary(task: t.Any, task_vars: Mapping[str, t.Any]) -> bool:
     """Return whether a role of this collection will print the task's failure in its summary."""
     if not IS_ANSIBLE_TESTED:
         return False
@@ -88,7 +89,7 @@ def runs_main_tasks(role: t.Any) -> bool:
     return not IS_ANSIBLE_TESTED or role._from_files.get("tasks") in (None, "main", "main.yml")
 
 
-def is_in_included_role(task_vars: t.Mapping[str, t.Any]) -> bool:
+def is_in_included_role(task_vars: Mapping[str, t.Any]) -> bool:
     """Return whether a role of this collection has included the task's role."""
     return any(name.startswith(f"{COLLECTION}.") for name in task_vars.get("ansible_parent_role_names") or ())
 

@@ -9,6 +9,7 @@ import functools
 import re
 import typing as t
 import unicodedata
+from collections.abc import Callable, Collection, Iterable, Mapping
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput, Refused
@@ -47,11 +48,11 @@ HINTS = {
     "dict": """Pass the value as JSON with -e '{"NAME": {"KEY": "VALUE"}}', or in a file with -e @FILE."""
 }
 
-Values = t.Mapping[str, t.Any]
-Known = t.Mapping[str, bool]  # for each variable, whether it is a boolean
+Values = Mapping[str, t.Any]
+Known = Mapping[str, bool]  # for each variable, whether it is a boolean
 
 
-def find_known_variables(texts: t.Iterable[str]) -> dict[str, bool]:
+def find_known_variables(texts: Iterable[str]) -> dict[str, bool]:
     """Return the ``pc_`` variables that appear in the text of the playbooks.
 
     Each name maps to True if the variable is a boolean.
@@ -61,7 +62,7 @@ def find_known_variables(texts: t.Iterable[str]) -> dict[str, bool]:
     return {name: name in flags for name in NAME.findall(source)}
 
 
-def select_variables_to_check(variables: Values, known: Known, own: t.Collection[str]) -> dict[str, t.Any]:
+def select_variables_to_check(variables: Values, known: Known, own: Collection[str]) -> dict[str, t.Any]:
     """Return the host's ``pc_`` variables that need to be validated.
 
     The collection's internal variables and registered task results are left out. A name such as
@@ -120,7 +121,7 @@ def _convert_error(error: BadInput, origin: str) -> Refused:
     return Refused(error.reason, text, error.hint)
 
 
-def check_names_and_values(given: Values, known: Known, origins: t.Mapping[str, str]) -> list[Refused]:
+def check_names_and_values(given: Values, known: Known, origins: Mapping[str, str]) -> list[Refused]:
     """Return an error for each variable with an unknown name or an unusable value.
 
     :param origins: the file and line of each variable, if known.
@@ -145,7 +146,7 @@ def check_names_and_values(given: Values, known: Known, origins: t.Mapping[str, 
     return [*unknown, *invalid]
 
 
-def check_rendered_values(values: Values, known: Known, origins: t.Mapping[str, str]) -> list[Refused]:
+def check_rendered_values(values: Values, known: Known, origins: Mapping[str, str]) -> list[Refused]:
     """Return an error for each result of a template that must be a boolean and is not, or the reverse."""
     return [
         Refused("bad_input", f"Invalid variable {_format_label(name, origins)}: {problem}", DEFAULT_HINT)
@@ -155,12 +156,12 @@ def check_rendered_values(values: Values, known: Known, origins: t.Mapping[str, 
     ]
 
 
-def _format_label(name: str, origins: t.Mapping[str, str]) -> str:
+def _format_label(name: str, origins: Mapping[str, str]) -> str:
     shown = name if name.isascii() and name.isidentifier() else ascii(name)  # shows invisible characters
     return f"{shown} ({origins[name]})" if origins.get(name) else shown
 
 
-def check_extra_vars_altered_by_yaml(typed: t.Iterable[str], given: Values) -> list[Refused]:
+def check_extra_vars_altered_by_yaml(typed: Iterable[str], given: Values) -> list[Refused]:
     """Return an error for each unquoted value in a ``-e`` argument that YAML alters, such as ``0022``.
 
     Only dictionaries whose values must be strings, such as ``pc_env``, are checked.
@@ -172,7 +173,7 @@ def check_extra_vars_altered_by_yaml(typed: t.Iterable[str], given: Values) -> l
         for name in STRING_MAPS:
             written = parsed.get(name) if isinstance(parsed, dict) else None
             read = given.get(name)
-            if not isinstance(written, dict) or not isinstance(read, t.Mapping):
+            if not isinstance(written, dict) or not isinstance(read, Mapping):
                 continue
             for key, value in written.items():
                 if (
@@ -188,7 +189,7 @@ def check_extra_vars_altered_by_yaml(typed: t.Iterable[str], given: Values) -> l
     return found
 
 
-def check_extra_vars_with_leading_zeros(typed: t.Iterable[str], given: Values) -> list[Refused]:
+def check_extra_vars_with_leading_zeros(typed: Iterable[str], given: Values) -> list[Refused]:
     """Return an error for each number in a YAML ``-e`` argument that was read as octal.
 
     :param typed: the raw ``-e`` arguments.
@@ -202,9 +203,7 @@ def check_extra_vars_with_leading_zeros(typed: t.Iterable[str], given: Values) -
     return found
 
 
-def check_role_values(
-    role: str, values: Values, specs: Values, origins: t.Mapping[str, str]
-) -> list[Refused]:
+def check_role_values(role: str, values: Values, specs: Values, origins: Mapping[str, str]) -> list[Refused]:
     """Return an error for each variable of a role that has the wrong type, no meaning, or more than one."""
     found = []
     for name, value in sorted(values.items()):
@@ -223,7 +222,7 @@ def check_role_values(
 
 
 def check_types(
-    given: Values, mapped: Values, option: t.Callable[[str], Values | None], origins: t.Mapping[str, str]
+    given: Values, mapped: Values, option: Callable[[str], Values | None], origins: Mapping[str, str]
 ) -> list[Refused]:
     """Return an error for each variable whose value does not match its role's argument spec.
 
@@ -344,7 +343,7 @@ def _describe_invalid_value(value: object, is_flag: bool) -> str:
     return ""
 
 
-def _suggest_similar_variable(name: str, known: t.Iterable[str]) -> str:
+def _suggest_similar_variable(name: str, known: Iterable[str]) -> str:
     if name == "pc_broker_replicas":
         return " There is always one broker, because clients of two brokers receive each other's messages."
     settable = sorted(item for item in known if not item.startswith(INTERNAL_PREFIX))
@@ -354,12 +353,12 @@ def _suggest_similar_variable(name: str, known: t.Iterable[str]) -> str:
 
 
 def _is_registered_result(value: object) -> bool:
-    return isinstance(value, t.Mapping) and {"changed", "failed"} <= value.keys()
+    return isinstance(value, Mapping) and {"changed", "failed"} <= value.keys()
 
 
 def _has_carriage_return(value: object) -> bool:
     if isinstance(value, str):
         return "\r" in value
-    if isinstance(value, t.Mapping):
+    if isinstance(value, Mapping):
         return any(_has_carriage_return(key) or _has_carriage_return(item) for key, item in value.items())
     return isinstance(value, (list, tuple)) and any(map(_has_carriage_return, value))

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import itertools
 import typing as t
+from collections.abc import Iterable, Mapping
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
@@ -15,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kube
 CLUSTER_SELECTORS = ("pc_kubeconfig", "pc_context", "pc_namespace", "pc_name")
 DEFAULT_NAMES = {"pc_namespace": "robustmq", "pc_name": "placement-center"}
 MAX_NAMED_HOSTS = 3
-Settings = t.Mapping[str, str]  # playbook variables as text; empty means unset
+Settings = Mapping[str, str]  # playbook variables as text; empty means unset
 
 
 class Doubt(t.NamedTuple):
@@ -31,7 +32,7 @@ class Doubt(t.NamedTuple):
 
 
 def check_ignored_hosts(
-    local: Settings, others: t.Iterable[tuple[str, Settings]], overrides: Settings
+    local: Settings, others: Iterable[tuple[str, Settings]], overrides: Settings
 ) -> list[Doubt]:
     """Return a doubt if a run without ``pc_hosts`` ignores inventory hosts that describe clusters.
 

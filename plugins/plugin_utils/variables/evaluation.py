@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import re
 import typing as t
+from collections.abc import Callable, Iterable, Mapping
 
 from ansible.errors import AnsibleUndefinedVariable
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
@@ -59,11 +60,11 @@ class _Failure(t.NamedTuple):
 class Evaluator:
     """Evaluates the variables of one host."""
 
-    def __init__(self, templar: t.Any, loader: t.Any, variables: t.Mapping[str, t.Any]) -> None:
+    def __init__(self, templar: t.Any, loader: t.Any, variables: Mapping[str, t.Any]) -> None:
         self._templar, self._loader, self._variables = templar, loader, variables
         self.names = set(variables)
 
-    def evaluate(self, names: t.Iterable[str]) -> tuple[dict[str, t.Any], list[Refused]]:
+    def evaluate(self, names: Iterable[str]) -> tuple[dict[str, t.Any], list[Refused]]:
         """Return the values of the variables that are set and not omitted, and an error for each failure."""
         values: dict[str, t.Any] = {}
         errors: dict[str, Refused] = {}
@@ -76,7 +77,7 @@ class Evaluator:
                 errors.setdefault(failure.labels[-1], _build_error(name, failure))
         return values, list(errors.values())
 
-    def add_referenced(self, names: t.Iterable[str], is_followed: t.Callable[[str], bool]) -> set[str]:
+    def add_referenced(self, names: Iterable[str], is_followed: Callable[[str], bool]) -> set[str]:
         """Return the names, and the variables that their templates read, directly or indirectly.
 
         :param is_followed: returns whether a variable that a template reads belongs in the result.

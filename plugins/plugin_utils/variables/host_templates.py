@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import typing as t
+from collections.abc import Mapping
 
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.ansible_compat import remove_omitted
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.input_values import (
@@ -20,7 +21,7 @@ class CachingRenderer:
     Ansible compiles a template again each time, and most hosts of an inventory differ in few variables.
     """
 
-    def __init__(self, templar: t.Any, names: t.Mapping[str, t.Any]) -> None:
+    def __init__(self, templar: t.Any, names: Mapping[str, t.Any]) -> None:
         """Create a renderer.
 
         :param names: the templates, which are the same for every host.
@@ -37,7 +38,7 @@ class CachingRenderer:
             self._values[key] = remove_omitted(templar.template(self._names[name]))
         return self._values[key]
 
-    def _serialize_inputs(self, name: str, variables: t.Mapping[str, t.Any]) -> str:
+    def _serialize_inputs(self, name: str, variables: Mapping[str, t.Any]) -> str:
         """Return the template's input variables as text; empty if one is a template or is encrypted."""
         if name not in self._inputs_by_name:
             words, pending = set(), {name}

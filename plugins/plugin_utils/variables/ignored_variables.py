@@ -8,6 +8,7 @@ import os
 import pathlib
 import re
 import typing as t
+from collections.abc import Container, Iterable, Mapping
 
 from ansible.errors import AnsibleError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
@@ -18,7 +19,7 @@ SUFFIXES = ("", ".yml", ".yaml", ".json")
 
 
 def check_host_selectors_in_inventory(
-    variables: t.Mapping[str, t.Any], early: t.Container[str], waves: bool
+    variables: Mapping[str, t.Any], early: Container[str], waves: bool
 ) -> list[Refused]:
     """Return an error if ``pc_hosts`` or ``pc_serial`` is set only in an inventory.
 
@@ -41,12 +42,12 @@ def check_host_selectors_in_inventory(
     return errors
 
 
-def check_wrapped_variables(wrapped: object, unset: t.Container[str]) -> list[Refused]:
+def check_wrapped_variables(wrapped: object, unset: Container[str]) -> list[Refused]:
     """Return an error if a variables file has its settings under the key ``vars``, as a play would.
 
     :param wrapped: the value of the user's variable ``vars``.
     """
-    ignored = [name for name in wrapped if name in unset] if isinstance(wrapped, t.Mapping) else []
+    ignored = [name for name in wrapped if name in unset] if isinstance(wrapped, Mapping) else []
     if not ignored:
         return []
     text = f"A variables file sets {', '.join(ignored)} under the key vars, where Ansible does not read them."
@@ -56,10 +57,10 @@ def check_wrapped_variables(wrapped: object, unset: t.Container[str]) -> list[Re
 
 def check_ignored_vars_files(
     loader: t.Any,
-    folders: t.Iterable[pathlib.Path],
+    folders: Iterable[pathlib.Path],
     host: str,
-    groups: t.Iterable[str],
-    unset: t.Container[str],
+    groups: Iterable[str],
+    unset: Container[str],
 ) -> list[Refused]:
     """Return an error for each ``group_vars`` or ``host_vars`` file in the folders that Ansible ignored.
 
@@ -90,7 +91,7 @@ def check_ignored_vars_files(
     return errors
 
 
-def list_user_folders(loader: t.Any, playbooks: t.Iterable[str]) -> list[pathlib.Path]:
+def list_user_folders(loader: t.Any, playbooks: Iterable[str]) -> list[pathlib.Path]:
     """Return the working directory, and the folders of the started playbooks and of those they import."""
     files: list[pathlib.Path] = []
     pending = [pathlib.Path(playbook) for playbook in playbooks]
@@ -105,10 +106,10 @@ def list_user_folders(loader: t.Any, playbooks: t.Iterable[str]) -> list[pathlib
     return list(dict.fromkeys([pathlib.Path.cwd(), *(file.parent for file in files)]))
 
 
-def _list_variables(loader: t.Any, file: pathlib.Path) -> t.Iterable[str]:
+def _list_variables(loader: t.Any, file: pathlib.Path) -> Iterable[str]:
     """Return the names that a file sets. Invalid YAML is searched for lines that look like an assignment."""
     content = _load(loader, file)
-    if isinstance(content, t.Mapping):
+    if isinstance(content, Mapping):
         return content
     try:
         return ASSIGNMENT.findall(file.read_text(encoding="utf-8", errors="replace"))

@@ -8,6 +8,7 @@ import os
 import pathlib
 import re
 import typing as t
+from collections.abc import Mapping
 
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.commands import (
     ClusterArguments,
@@ -21,7 +22,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable
 PLUGIN_KEY = re.compile(rb"""\bplugin["']?\s*:""")
 
 
-def find_implied_selectors(target: ClusterArguments, unrendered: t.Mapping[str, t.Any]) -> set[str]:
+def find_implied_selectors(target: ClusterArguments, unrendered: Mapping[str, t.Any]) -> set[str]:
     """Return the selectors that get the run's values again from the same files and inventories.
 
     A template, a relative path, and a value from the environment or from the kubeconfig's current context are

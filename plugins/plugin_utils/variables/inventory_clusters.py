@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import os
 import typing as t
+from collections.abc import Iterable, Mapping
 
 from ansible.errors import AnsibleError
 from ansible.vars.manager import VariableManager
@@ -21,7 +22,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable
 class InventoryClusters:
     """The playbook variables of each inventory host, without the extra variables that hide them."""
 
-    def __init__(self, play: t.Any, templar: t.Any, known: t.Iterable[str]) -> None:
+    def __init__(self, play: t.Any, templar: t.Any, known: Iterable[str]) -> None:
         """Create a reader for the inventory of a play.
 
         :param known: the names of the playbook variables.
@@ -32,7 +33,7 @@ class InventoryClusters:
         self._manager = VariableManager(play.get_loader(), self._inventory)
         self._manager._extra_vars = {}
 
-    def list_doubts(self, variables: t.Mapping[str, t.Any]) -> list[cluster_choice.Doubt]:
+    def list_doubts(self, variables: Mapping[str, t.Any]) -> list[cluster_choice.Doubt]:
         """Return the reasons to doubt that a host's variables select the cluster that the user meant."""
         host = variables["inventory_hostname"]
         settings = self._read_settings(host)
@@ -60,7 +61,7 @@ class InventoryClusters:
         settings = {name: _convert_to_text(variables[name]) for name in self._known & variables.keys()}
         return {name: text for name, text in (settings | self._render_selectors(variables)).items() if text}
 
-    def _render_selectors(self, variables: t.Mapping[str, t.Any]) -> dict[str, str]:
+    def _render_selectors(self, variables: Mapping[str, t.Any]) -> dict[str, str]:
         """Return the rendered cluster selectors, because one template can give each host another value."""
         templar = self._templar.copy_with_new_env(available_variables={**self._run_variables, **variables})
         selectors = {name: variables[name] for name in CLUSTER_SELECTORS if name in variables}

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import re
 import typing as t
+from collections.abc import Iterator, Mapping
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.redact import is_secret_name
@@ -13,10 +14,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.base.red
 _OCTAL = re.compile(r"[-+]?0[0-7]+(?![\w.:])")
 
 
-def iter_leaves(key: object, value: object, prefix: str = "") -> t.Iterator[tuple[str, object, t.Any]]:
+def iter_leaves(key: object, value: object, prefix: str = "") -> Iterator[tuple[str, object, t.Any]]:
     """Yield the dotted path, the key and the value of every scalar in nested lists and dictionaries."""
-    if isinstance(value, (t.Mapping, list)):
-        for inner_key, item in value.items() if isinstance(value, t.Mapping) else enumerate(value):
+    if isinstance(value, (Mapping, list)):
+        for inner_key, item in value.items() if isinstance(value, Mapping) else enumerate(value):
             yield from iter_leaves(inner_key, item, f"{prefix}{key}.")
     else:
         yield f"{prefix}{key}", key, value

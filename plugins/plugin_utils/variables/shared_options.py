@@ -9,6 +9,7 @@ replace those of the user's play.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable, Mapping
 
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import ansible_compat
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.commands import COLLECTION
@@ -22,12 +23,12 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable
 TEMPLATES_BY_GROUP = {"all": "pc_shared_connection", "labels": "pc_shared_labels", "pods": "pc_shared_pods"}
 
 
-def is_own_play(variables: t.Mapping[str, t.Any]) -> bool:
+def is_own_play(variables: Mapping[str, t.Any]) -> bool:
     """Return whether the task is in a role of this collection, but not in one of its playbooks."""
     return variables.get("ansible_collection_name") == COLLECTION and "pc_shared_connection" not in variables
 
 
-def list_shared_variables(mapped: t.Mapping[str, t.Any]) -> set[str]:
+def list_shared_variables(mapped: Mapping[str, t.Any]) -> set[str]:
     """Return the ``pc_`` variables that set an option of an action group."""
     return {PREFIX + option for name in TEMPLATES_BY_GROUP.values() for option in mapped[name]}
 
@@ -39,7 +40,7 @@ def list_action_groups(loader: t.Any, action: str) -> list[str]:
 
 
 def render_shared_options(
-    templar: t.Any, loader: t.Any, variables: t.Mapping[str, t.Any], groups: t.Iterable[str]
+    templar: t.Any, loader: t.Any, variables: Mapping[str, t.Any], groups: Iterable[str]
 ) -> dict[str, t.Any]:
     """Return the options of the action groups whose ``pc_`` variables are set."""
     mapped = load_variable_mapping(loader)

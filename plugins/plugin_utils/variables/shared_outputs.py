@@ -11,6 +11,7 @@ from __future__ import annotations
 import contextlib
 import os
 import typing as t
+from collections.abc import Iterable, Iterator
 
 from ansible.errors import AnsibleError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.aliases import Object, Options
@@ -82,8 +83,8 @@ def _reject_shared_path(variable: str, task_vars: Options) -> Object | None:
 
 
 def _compare_hosts(
-    names: t.Iterable[str], dest_variable: str, task_vars: Options
-) -> t.Iterator[tuple[str, _Host, _Host]]:
+    names: Iterable[str], dest_variable: str, task_vars: Options
+) -> Iterator[tuple[str, _Host, _Host]]:
     """Yield a host's name, the task's host and the named host, for each host that is another cluster."""
     own = _read_host(task_vars["inventory_hostname"], dest_variable, task_vars)
     for name in names:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pathlib
 import typing as t
+from collections.abc import Sequence
 
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.commands import (
     COLLECTION,
@@ -22,7 +23,7 @@ class StartedPlaybook(t.NamedTuple):
     folder: str = ""  # contains all playbooks; empty if the playbook was started by its full name
 
 
-def find_started_playbook(arguments: t.Sequence[str]) -> StartedPlaybook:
+def find_started_playbook(arguments: Sequence[str]) -> StartedPlaybook:
     """Return the collection's playbook that the arguments name. Its name is empty for any other, or several.
 
     The argument is a full name, a file in a copy of ``playbooks``, or the ``deploy.yml`` above that folder.

@@ -10,6 +10,7 @@ from __future__ import annotations
 import pathlib
 import re
 import typing as t
+from collections.abc import Callable, Container, Iterable, Mapping
 
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.commands import (
     COLLECTION,
@@ -45,7 +46,7 @@ FLEET_TEMPLATES = (
 )
 
 
-def list_used_variables(playbook: str, mapped: t.Mapping[str, t.Any]) -> set[str]:
+def list_used_variables(playbook: str, mapped: Mapping[str, t.Any]) -> set[str]:
     """Return the ``pc_`` variables that reach a task of the playbook.
 
     :param mapped: the template that sets each role variable from ``pc_`` variables (``names.yml``).
@@ -55,7 +56,7 @@ def list_used_variables(playbook: str, mapped: t.Mapping[str, t.Any]) -> set[str
 
 
 def list_playbook_words(
-    playbook: str, mapped: t.Mapping[str, t.Any], skipped_files: t.Iterable[pathlib.Path] = ()
+    playbook: str, mapped: Mapping[str, t.Any], skipped_files: Iterable[pathlib.Path] = ()
 ) -> set[str]:
     """Return the words in a playbook's tasks and in the templates that these read. Some are variables.
 
@@ -74,7 +75,7 @@ def list_playbook_words(
     return words
 
 
-def list_role_words(role: str, skipped_files: t.Iterable[pathlib.Path] = ()) -> set[str]:
+def list_role_words(role: str, skipped_files: Iterable[pathlib.Path] = ()) -> set[str]:
     """Return the words in a role's tasks and in those that the role includes. Some are variables."""
     texts = dict.fromkeys(skipped_files, "")
     _read_role(role, "main", texts)
@@ -105,7 +106,7 @@ def _read_role(role: str, entry_point: str, texts: dict[pathlib.Path, str]) -> N
 
 
 def warn_about_unused_variables(
-    playbook: str, names: t.Iterable[str], mapped: t.Mapping[str, t.Any]
+    playbook: str, names: Iterable[str], mapped: Mapping[str, t.Any]
 ) -> list[str]:
     """Return a warning that names the variables that the playbook does not use; empty if it uses all.
 
@@ -122,7 +123,7 @@ def warn_about_unused_variables(
 
 
 def warn_about_stored_confirmations(
-    playbook: str, names: t.Iterable[str], mapped: t.Mapping[str, t.Any]
+    playbook: str, names: Iterable[str], mapped: Mapping[str, t.Any]
 ) -> list[str]:
     """Return a warning for each confirmation that the playbook uses, and that was not given for this one run.
 
@@ -137,7 +138,7 @@ def warn_about_stored_confirmations(
     ]
 
 
-def warn_about_switched_off_variables(names: t.Container[str], is_on: t.Callable[[str], bool]) -> list[str]:
+def warn_about_switched_off_variables(names: Container[str], is_on: Callable[[str], bool]) -> list[str]:
     """Return a warning for each variable of the deploy playbook that another variable turns off.
 
     :param names: the ``pc_`` variables that have a value.

@@ -7,6 +7,7 @@ from __future__ import annotations
 import functools
 import pathlib
 import typing as t
+from collections.abc import Mapping
 
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import (
     checks as variable_checks,
@@ -47,18 +48,18 @@ class VariableCatalog:
         )
 
     @functools.cached_property
-    def mapped(self) -> t.Mapping[str, t.Any]:
+    def mapped(self) -> Mapping[str, t.Any]:
         """The template that sets each role variable from playbook variables."""
         return load_variable_mapping(self._loader)
 
-    def load_role_options(self, role: str) -> t.Mapping[str, t.Any]:
+    def load_role_options(self, role: str) -> Mapping[str, t.Any]:
         """Return the argument spec of each variable of a role."""
         path = ROLES / role / "meta/argument_specs.yml"
         specs = self._loader.load_from_file(str(path), cache="all", unsafe=True)  # not modified, so no copy
-        options: t.Mapping[str, t.Any] = specs["argument_specs"]["main"]["options"]
+        options: Mapping[str, t.Any] = specs["argument_specs"]["main"]["options"]
         return options
 
-    def find_role_variable_spec(self, name: str) -> t.Mapping[str, t.Any] | None:
+    def find_role_variable_spec(self, name: str) -> Mapping[str, t.Any] | None:
         """Return the argument spec of a role variable, or None if no role has it."""
         role = max((each for each in self.roles if name.startswith(f"{each}_")), key=len, default="")
         spec = self.load_role_options(role).get(name) if role else None

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pathlib
 import typing as t
+from collections.abc import Mapping
 
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import ansible_compat
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.unused_variables import ROOT
@@ -13,7 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable
 MAPPING_FILE = ROOT / "playbooks/vars/names.yml"
 
 
-def load_variable_mapping(loader: t.Any) -> t.Mapping[str, t.Any]:
+def load_variable_mapping(loader: t.Any) -> Mapping[str, t.Any]:
     """Return the templates by variable name, and keep them in the cache of Ansible's loader.
 
     Ansible parses a play's ``vars_files`` again for every task and host, unless they are in that cache. The
@@ -22,5 +23,5 @@ def load_variable_mapping(loader: t.Any) -> t.Mapping[str, t.Any]:
     path = pathlib.Path(loader.get_basedir(), "vars", MAPPING_FILE.name)
     if not (path.is_file() and path.samefile(MAPPING_FILE)):
         path = MAPPING_FILE
-    mapping: t.Mapping[str, t.Any] = ansible_compat.load_templates(loader, str(path))
+    mapping: Mapping[str, t.Any] = ansible_compat.load_templates(loader, str(path))
     return mapping

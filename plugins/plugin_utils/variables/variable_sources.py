@@ -7,6 +7,7 @@ from __future__ import annotations
 import functools
 import re
 import typing as t
+from collections.abc import Mapping
 
 from ansible.errors import AnsibleError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
@@ -52,7 +53,7 @@ def find_source(loader: t.Any, key: object, value: object) -> Source:
 
 
 def use_defining_keys(
-    given: dict[str, t.Any], task: t.Any, variables: t.Mapping[str, t.Any]
+    given: dict[str, t.Any], task: t.Any, variables: Mapping[str, t.Any]
 ) -> dict[str, t.Any]:
     """Return a role's variables with the keys of the definitions that have set them.
 
@@ -102,7 +103,7 @@ def _read_lines(loader: t.Any, path: str) -> tuple[list[str], bool]:
     return content.decode("utf-8-sig", errors="replace").split("\n"), not is_plain
 
 
-def check_numbers_altered_by_yaml(loader: t.Any, given: t.Mapping[str, t.Any]) -> list[Refused]:
+def check_numbers_altered_by_yaml(loader: t.Any, given: Mapping[str, t.Any]) -> list[Refused]:
     """Return an error for each unquoted value in a file that YAML has read differently than it looks.
 
     That is any octal number. In a dictionary of strings, such as ``pc_env``, it is also 1.10 read as 1.1, and

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import json
 import pathlib
-import typing as t
 import uuid
+from collections.abc import Iterator
 
 import pytest
 
@@ -20,7 +20,7 @@ from tests.integration.support.services.monitoring import install_operator_crds
 
 
 @pytest.fixture(scope="module")
-def accounts(tmp_path_factory: pytest.TempPathFactory) -> t.Iterator[list[Operator]]:
+def accounts(tmp_path_factory: pytest.TempPathFactory) -> Iterator[list[Operator]]:
     """Yield an account for each of two deployed clusters. Only the first account can reach both."""
     accounts = [
         Operator(Cluster(f"awx-{name}-{uuid.uuid4().hex[:6]}"), tmp_path_factory.mktemp(name), "operator")

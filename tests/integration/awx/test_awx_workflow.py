@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pathlib
-import typing as t
+from collections.abc import Callable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import table
@@ -30,7 +30,7 @@ NEW, BROKEN, TOO_NEW = (IMAGE_PREFIX + version for version in ("0.4.0", "0.4.2-e
 
 
 @pytest.fixture
-def awx(cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path) -> Awx:
+def awx(cluster: Cluster, operator: Callable[..., Operator], tmp_path: pathlib.Path) -> Awx:
     """Deploy a healthy cluster of three members, and return an AWX that uses the account from the guide."""
     server = Awx(cluster, tmp_path, operator(*ROLE_FILES).kubeconfig)
     deploy_cluster(cluster)

@@ -8,6 +8,7 @@ import calendar
 import contextlib
 import time
 import typing as t
+from collections.abc import Iterator
 
 import pytest
 
@@ -50,7 +51,7 @@ DATA_PVCS = [f"data-{NAME}-{ordinal}" for ordinal in range(3)]
 
 
 @contextlib.contextmanager
-def assert_cluster_undisturbed(cluster: Cluster) -> t.Iterator[None]:
+def assert_cluster_undisturbed(cluster: Cluster) -> Iterator[None]:
     """Write during the block. Then assert that no write is lost and that no member has restarted."""
     before = read_pod_identities(cluster)
     with Writer(cluster) as writer:

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Callable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backups import restic
@@ -87,7 +87,7 @@ def check_restic_reads_credentials_from_files(cluster: Cluster, s3: S3, gateway:
 
 
 def test_restic_authenticates_with_the_named_service_account_or_with_files_in_the_secret(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     account = operator("backup")
     deploy_cluster(cluster)

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import threading
-import typing as t
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -27,7 +27,7 @@ def list_shard_leaders(members, topic_part):
 
 
 @contextlib.contextmanager
-def publish_in_background(client: Connection, topic: str) -> t.Iterator[None]:
+def publish_in_background(client: Connection, topic: str) -> Iterator[None]:
     stopped = threading.Event()
 
     def publish() -> None:

@@ -12,6 +12,7 @@ import json
 import re
 import secrets
 import typing as t
+from collections.abc import Callable, Mapping
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
@@ -55,7 +56,7 @@ def try_login_on_members(cluster: Cluster, user: str, password: str) -> list[boo
     ]
 
 
-def assert_secrets_not_revealed(cluster: Cluster, values: t.Mapping[str, str], *outputs: str) -> None:
+def assert_secrets_not_revealed(cluster: Cluster, values: Mapping[str, str], *outputs: str) -> None:
     """Assert that no secret is in the outputs, in a log, or in an object other than a Secret.
 
     Both the plain and the base64 form are checked.
@@ -199,7 +200,7 @@ HTTP_CLIENTS: Object = {"pc_http_clients": [SCRAPER]}
 
 @pytest.mark.long
 def test_the_documented_roles_are_enough_to_deploy_rotate_credentials_and_destroy(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     cluster.env["K8S_AUTH_KUBECONFIG"] = operator("operator").kubeconfig
     deploy(cluster, **HTTP_CLIENTS)
@@ -242,7 +243,7 @@ def check_missing_secret_copy_is_reported_and_recreated(cluster: Cluster) -> Non
 
 
 def test_deploy_without_permission_to_read_secrets_reports_forbidden_and_changes_nothing(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     cluster.env["K8S_AUTH_KUBECONFIG"] = operator("operator", without=Permission("get", "secrets")).kubeconfig
     before = cluster.read_resource_versions()

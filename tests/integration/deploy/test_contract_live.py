@@ -8,6 +8,7 @@ import json
 import pathlib
 import sys
 import typing as t
+from collections.abc import Iterator
 
 import pytest
 
@@ -37,7 +38,7 @@ DEFAULTED = {
 }
 
 
-def find_differences(path: str, expected: t.Any, live: t.Any) -> t.Iterator[str]:
+def find_differences(path: str, expected: t.Any, live: t.Any) -> Iterator[str]:
     """Yield each difference between the live object and the expected object.
 
     The live object may have an additional field only if the API server defaults that field.

@@ -8,6 +8,7 @@ import contextlib
 import threading
 import time
 import typing as t
+from collections.abc import Collection
 from datetime import datetime
 from itertools import pairwise
 
@@ -25,7 +26,7 @@ PODS = [f"{NAME}-{i}" for i in range(3)]
 class LeaderWatch(threading.Thread):
     """Polls every member every 100 ms, and records each time that a raft group has more than one leader."""
 
-    def __init__(self, cluster: Cluster, pods: t.Collection[str] = tuple(PODS)) -> None:
+    def __init__(self, cluster: Cluster, pods: Collection[str] = tuple(PODS)) -> None:
         super().__init__(daemon=True)
         self.pods = pods
         self.cluster, self.stop_event = cluster, threading.Event()

@@ -10,6 +10,7 @@ import random
 import signal
 import time
 import typing as t
+from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -42,7 +43,7 @@ def read_voters(cluster: Cluster, ordinal: int) -> set[int]:
     return set()
 
 
-def assert_bootstrap_complete(cluster: Cluster, ordinals: t.Iterable[int]) -> None:
+def assert_bootstrap_complete(cluster: Cluster, ordinals: Iterable[int]) -> None:
     statefulset = cluster.get("statefulset", NAME)
     assert (
         BOOTSTRAP_ANNOTATION not in statefulset["metadata"]["annotations"]
@@ -55,7 +56,7 @@ def assert_bootstrap_complete(cluster: Cluster, ordinals: t.Iterable[int]) -> No
 
 
 @contextlib.contextmanager
-def make_image_unavailable(cluster: Cluster, image: str) -> t.Iterator[None]:
+def make_image_unavailable(cluster: Cluster, image: str) -> Iterator[None]:
     """In this namespace's new pods, replace the image with an image that the node lacks and may not pull."""
     changes = {"image": "unavailable:1", "imagePullPolicy": "Never"}
     patches = ", ".join(
@@ -71,7 +72,7 @@ def make_image_unavailable(cluster: Cluster, image: str) -> t.Iterator[None]:
 
 @pytest.mark.core
 def test_first_deploy_with_an_unavailable_image_succeeds_with_another_image(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     namespace = cluster.namespace
     cluster.env["K8S_AUTH_KUBECONFIG"] = operator("operator").kubeconfig

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import json
-import typing as t
+from collections.abc import Iterator
 
 from tests.integration.support.cluster import Cluster, kubectl, wait_healthy
 from tests.integration.support.eventually import wait_until
@@ -24,7 +24,7 @@ KINDS = {
 
 
 @contextlib.contextmanager
-def require_label(cluster: Cluster) -> t.Iterator[None]:
+def require_label(cluster: Cluster) -> Iterator[None]:
     """Reject new objects in the namespace that lack the label, except for Kubernetes' own CA ConfigMap."""
     name = f"labels-{cluster.namespace}"
     rules = [

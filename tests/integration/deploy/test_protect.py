@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Callable
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import table
 
@@ -18,7 +18,7 @@ from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, lis
 
 
 def test_protected_cluster_can_be_deleted_only_by_destroy_with_an_allowed_account(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     account = operator("operator", table.PROTECT)
     cluster.env["K8S_AUTH_KUBECONFIG"] = str(account.kubeconfig)

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import json
 import time
-import typing as t
+from collections.abc import Callable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import table
@@ -58,7 +58,7 @@ def have_caught_up(cluster: Cluster, *ordinals: int) -> bool:
 
 
 def test_pvc_deleted_while_all_members_are_down_is_guarded_and_blocks_its_pod_until_replaced(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     kubeconfig = operator("operator", table.READ_KUBELETS).kubeconfig
     cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig

@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 import pathlib
 import shutil
-import typing as t
+from collections.abc import Iterator
 
 import pytest
 
@@ -101,7 +101,7 @@ def check_health_ignores_a_volume_reader_and_a_partial_service(cluster: Cluster)
 
 
 @pytest.fixture
-def host_path_class(cluster: Cluster) -> t.Iterator[str]:
+def host_path_class(cluster: Cluster) -> Iterator[str]:
     """Yield the name of a StorageClass with a hostPath volume for each member. The node is this machine."""
     name = f"folders-{cluster.namespace}"
     root = pathlib.Path("/var/tmp") / name

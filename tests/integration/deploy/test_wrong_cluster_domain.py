@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable
 
 import pytest
 
@@ -14,7 +15,7 @@ from tests.integration.support.cluster import NAME, Cluster
 
 @pytest.mark.long
 def test_wrong_cluster_domain_without_node_access_fails_with_a_hint_to_destroy_and_redeploy(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     cluster.env["K8S_AUTH_KUBECONFIG"] = operator("operator").kubeconfig
     variables: dict[str, t.Any] = {"pc_min_free_percent": 0, "pc_wait_patience": 5}

@@ -14,6 +14,7 @@ import pathlib
 import signal
 import stat
 import typing as t
+from collections.abc import Callable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.connection import AUTH_SPEC
@@ -118,7 +119,7 @@ def kill_member_and_wait_for_restart(cluster: Cluster, ordinal: int) -> None:
 
 @pytest.mark.core
 def test_support_bundle_contains_every_part_and_no_secret(
-    cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
+    cluster: Cluster, operator: Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
     account = operator("operator")
     assert cluster.play("deploy", pc_env={"MQ_PASSWORD": PASSWORD, "PLAIN": "plain-trout-5"}).exit_code == 0

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pathlib
 import typing as t
+from collections.abc import Callable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
@@ -29,7 +30,7 @@ def run_report(cluster: Cluster, folder: pathlib.Path, *flags: str, **variables:
 
 @pytest.mark.long
 def test_report_renders_a_real_upgrade_and_backup_and_writes_nothing_to_the_cluster(
-    cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
+    cluster: Cluster, operator: Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
     list_backups = Permission("list", "volumesnapshotcontents", "snapshot.storage.k8s.io")
     account = operator("observer", without=list_backups)

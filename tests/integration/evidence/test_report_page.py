@@ -10,6 +10,7 @@ from __future__ import annotations
 import pathlib
 import re
 import typing as t
+from collections.abc import Iterator
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.report import (
@@ -74,7 +75,7 @@ def parse_rgb(colour: str) -> list[float]:
 
 
 @pytest.fixture(scope="module")
-def browser(tmp_path_factory: pytest.TempPathFactory) -> t.Iterator[Browser]:
+def browser(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Browser]:
     with Browser(tmp_path_factory.mktemp("browser")) as chromium:
         yield chromium
 

@@ -8,6 +8,7 @@ import json
 import pathlib
 import re
 import typing as t
+from collections.abc import Callable, Iterator
 
 import pytest
 import urllib3
@@ -22,11 +23,11 @@ from tests.integration.support.cluster import NAME, Cluster, Object, PlaybookRes
 from tests.integration.support.services.local_programs import run_server
 from tests.integration.support.services.monitoring import build_pushgateway
 
-Play = t.Callable[..., PlaybookResult]
+Play = Callable[..., PlaybookResult]
 
 
 @pytest.fixture
-def asia_connection() -> t.Iterator[Object]:
+def asia_connection() -> Iterator[Object]:
     """Yield connection options with another address of the API server."""
     with faulty_api_proxy() as (connection, _faults):
         yield connection

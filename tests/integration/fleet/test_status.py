@@ -10,6 +10,7 @@ import pathlib
 import socket
 import subprocess
 import typing as t
+from collections.abc import Callable, Iterator
 
 import pytest
 
@@ -37,9 +38,7 @@ def build_kubeconfig(server: socket.socket) -> Object:
 
 
 @pytest.fixture
-def run_fleet(
-    running_cluster: Cluster, tmp_path: pathlib.Path
-) -> t.Iterator[t.Callable[..., PlaybookResult]]:
+def run_fleet(running_cluster: Cluster, tmp_path: pathlib.Path) -> Iterator[Callable[..., PlaybookResult]]:
     """Yield a function that runs the playbook on an inventory of working and failing hosts."""
     password, vaulted, inventory = (tmp_path / name for name in ("password", "vaulted", "hosts.json"))
     password.write_text("vault password")
@@ -82,7 +81,7 @@ def run_fleet(
 
 @pytest.mark.core
 def test_fleet_reports_each_host_as_a_table_row_as_json_and_as_openmetrics(
-    run_fleet: t.Callable[..., PlaybookResult], running_cluster: Cluster, tmp_path: pathlib.Path
+    run_fleet: Callable[..., PlaybookResult], running_cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     table_run = run_fleet("-vvv")
     assert table_run.exit_code == 0 and table_run.changed == 0, table_run.output
@@ -122,7 +121,7 @@ def test_fleet_reports_an_invalid_cluster_name_as_bad_input_instead_of_down(clus
 
 
 def test_fleet_playbook_fails_when_every_host_has_an_unknown_variable(
-    run_fleet: t.Callable[..., PlaybookResult],
+    run_fleet: Callable[..., PlaybookResult],
 ) -> None:
     failure = run_fleet(pc_must_pas=True).failure()
     assert failure["reason"] == "variable_unknown" and "clusters" not in failure

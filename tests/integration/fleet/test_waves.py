@@ -10,7 +10,7 @@ The summary at the end has one line for each cluster.
 from __future__ import annotations
 
 import pathlib
-import typing as t
+from collections.abc import Iterator
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.fleet import NOT_REACHED
@@ -23,7 +23,7 @@ CLUSTER_COUNT = 4  # waves of one, two and one
 
 
 @pytest.fixture
-def fleet(tmp_path: pathlib.Path) -> t.Iterator[Fleet]:
+def fleet(tmp_path: pathlib.Path) -> Iterator[Fleet]:
     new_fleet = Fleet(tmp_path, CLUSTER_COUNT)
     yield new_fleet
     new_fleet.remove()

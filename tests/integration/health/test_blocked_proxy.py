@@ -14,8 +14,8 @@ import select
 import socket
 import socketserver
 import threading
-import typing as t
 import urllib.parse
+from collections.abc import Callable, Iterator
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.api_server_peers import (
@@ -44,7 +44,7 @@ def find_warning(health: Object, code: str) -> str:
 
 
 @contextlib.contextmanager
-def run_http_proxy(api_server: tuple[str, int]) -> t.Iterator[str]:
+def run_http_proxy(api_server: tuple[str, int]) -> Iterator[str]:
     """Run an HTTP proxy whose tunnels all lead to the API server, and yield its URL."""
 
     class Handler(socketserver.StreamRequestHandler):
@@ -94,7 +94,7 @@ def list_connection_options(
 
 @pytest.mark.long
 def test_playbooks_work_through_port_forwards_and_deploy_updates_api_server_ips_in_the_network_policy(
-    cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
+    cluster: Cluster, operator: Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
     account = operator("observer")
     deploy_cluster(cluster, **PROBES)
@@ -140,7 +140,7 @@ def check_playbooks_work_through_port_forwards(
 
 @pytest.mark.long
 def test_blocked_pod_proxy_without_port_forwards_makes_every_playbook_name_the_missing_permission(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     account = operator("operator", without=Permission("get", "pods/portforward"))
     deploy_cluster(cluster, **PROBES)

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import typing as t
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
 from tests.integration.support.access.operator_account import Operator
@@ -58,7 +59,7 @@ def read_recorded_installs(cluster: Cluster) -> Object:
 
 
 def test_health_reports_sessions_and_offsets_that_a_member_lost_in_a_raft_snapshot_install(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     observer_kubeconfig = str(operator("observer").kubeconfig)
     deploy(cluster, pc_env=NO_ELECTIONS, pc_log_hold=False)

@@ -8,6 +8,7 @@ A copy of a complete member's volume repairs it.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -67,7 +68,7 @@ def find_leader(health: Object) -> int | None:
 
 @pytest.mark.core
 def test_member_with_records_missing_after_a_snapshot_install_is_reported_and_repaired(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     kubeconfig = operator("operator").kubeconfig
     profile, image, _groups = GENERATIONS[-1]

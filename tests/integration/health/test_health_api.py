@@ -14,7 +14,7 @@ import pathlib
 import subprocess
 import threading
 import time
-import typing as t
+from collections.abc import Callable
 
 import pytest
 
@@ -77,7 +77,7 @@ def test_slow_or_failing_api_server_does_not_change_the_health_result(running_cl
 def check_node_problems_are_reported(cluster: Cluster) -> None:
     """Check the codes for node problems. The proxy fakes them, because other tests use the real node."""
 
-    def build_condition_edit(kind: str, status: str) -> t.Callable[[str, Object], None]:
+    def build_condition_edit(kind: str, status: str) -> Callable[[str, Object], None]:
         def edit(path: str, body: Object) -> None:
             if body.get("kind") == "Node":
                 conditions = {"Ready": "True", kind: status}.items()

@@ -8,7 +8,7 @@ import contextlib
 import os
 import signal
 import time
-import typing as t
+from collections.abc import Iterator
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.members import faults, member_processes
@@ -39,7 +39,7 @@ EMPTY_MEMBER_CODES = frozenset(
 
 
 @contextlib.contextmanager
-def bootstrap_second_cluster(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
+def bootstrap_second_cluster(cluster: Cluster, ordinal: int) -> Iterator[None]:
     """Restart a member on an empty volume and without peers, so that it bootstraps a cluster of its own.
 
     The member joins the old cluster when it can reach that cluster again.
@@ -50,7 +50,7 @@ def bootstrap_second_cluster(cluster: Cluster, ordinal: int) -> t.Iterator[None]
 
 
 @contextlib.contextmanager
-def restart_empty(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
+def restart_empty(cluster: Cluster, ordinal: int) -> Iterator[None]:
     """Restart a member on an empty volume, with no leader to join. The block starts before it bootstraps."""
     with isolate_members(cluster, ordinal, except_node=True):
         old_pid = restart_with_changed_data(cluster, ordinal, faults.wipe_directory)
@@ -59,7 +59,7 @@ def restart_empty(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def demote_to_slow_learner(cluster: Cluster, roles: Roles) -> t.Iterator[None]:
+def demote_to_slow_learner(cluster: Cluster, roles: Roles) -> Iterator[None]:
     """Demote a follower to a learner that applies one entry a minute, and write to the leader."""
     leader = read_member_ip(cluster, roles.leader)
     set_voters(leader, {roles.leader + 1, roles.other + 1})
@@ -73,7 +73,7 @@ def demote_to_slow_learner(cluster: Cluster, roles: Roles) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def restart_with_foreign_data(cluster: Cluster, roles: Roles) -> t.Iterator[None]:
+def restart_with_foreign_data(cluster: Cluster, roles: Roles) -> Iterator[None]:
     """Restart a follower on a copy of another member's data directory."""
     source = member_processes.find_data_dir(cluster, roles.other)
     restart_with_changed_data(cluster, roles.follower, faults.make_directory_replacer(source))
@@ -98,7 +98,7 @@ def recreate_last_member(cluster: Cluster, *settings: str) -> None:
 
 
 @contextlib.contextmanager
-def duplicate_raft_id(cluster: Cluster) -> t.Iterator[None]:
+def duplicate_raft_id(cluster: Cluster) -> Iterator[None]:
     """Give member 2 the raft ID of member 1, as can happen when IDs are set by hand."""
     recreate_last_member(cluster, "PLACEMENT_CENTER_NODE_ID=2")
     try:
@@ -108,7 +108,7 @@ def duplicate_raft_id(cluster: Cluster) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def restart_slowly(cluster: Cluster) -> t.Iterator[None]:
+def restart_slowly(cluster: Cluster) -> Iterator[None]:
     """Restart member 2 so that it runs but does not listen yet."""
     recreate_last_member(cluster, "REFERENCE_FAULT=slow_start=8")
     yield

@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import json
 import time
-import typing as t
+from collections.abc import Callable, Iterator
 
 import pytest
 
@@ -35,7 +35,7 @@ from tests.integration.support.playbooks.health_cases import (
     read_member_ip,
 )
 
-ExpectedCodes = t.Callable[[Roles], set[tuple[str, int | None]]]
+ExpectedCodes = Callable[[Roles], set[tuple[str, int | None]]]
 
 
 def on_follower(*codes: str) -> ExpectedCodes:
@@ -59,7 +59,7 @@ def all_members(roles: Roles) -> set[int]:
 
 
 @contextlib.contextmanager
-def make_follower_lag(cluster: Cluster, roles: Roles) -> t.Iterator[None]:
+def make_follower_lag(cluster: Cluster, roles: Roles) -> Iterator[None]:
     """Slow a follower to one entry a second, and write two hundred keys."""
     with inject_fault(cluster, roles.follower, "slow_catch_up", "--value", "1000"):
         leader = read_member_ip(cluster, roles.leader)
@@ -69,7 +69,7 @@ def make_follower_lag(cluster: Cluster, roles: Roles) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def narrow_service_selector(cluster: Cluster, service: str) -> t.Iterator[None]:
+def narrow_service_selector(cluster: Cluster, service: str) -> Iterator[None]:
     """Narrow the Service's selector to member 0 for the duration of the block."""
     label = "statefulset.kubernetes.io/pod-name"
 
@@ -92,7 +92,7 @@ def narrow_service_selector(cluster: Cluster, service: str) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def share_pvc(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
+def share_pvc(cluster: Cluster, ordinal: int) -> Iterator[None]:
     """Run an unrelated pod that mounts a member's PVC."""
     image = cluster.get("pod", f"{NAME}-0")["spec"]["containers"][0]["image"]
     mount = {"name": "it", "mountPath": "/it"}

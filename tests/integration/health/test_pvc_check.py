@@ -10,6 +10,7 @@ from __future__ import annotations
 import json
 import pathlib
 import typing as t
+from collections.abc import Callable, Iterator
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import PcError
@@ -46,7 +47,7 @@ def get_codes(findings: list[Object]) -> set[tuple[str, int | None]]:
 
 
 def wait_for_result(
-    cluster: Cluster, accept: t.Callable[[Object], t.Any], seconds: float = 45, **options: t.Any
+    cluster: Cluster, accept: Callable[[Object], t.Any], seconds: float = 45, **options: t.Any
 ) -> Object:
     """Repeat the check until ``accept`` is true for its result, and return that result.
 
@@ -153,7 +154,7 @@ def check_pvcs_of_a_running_cluster(cluster: Cluster) -> None:
 
 
 @pytest.fixture
-def observer(cluster: Cluster, tmp_path: pathlib.Path) -> t.Iterator[Operator]:
+def observer(cluster: Cluster, tmp_path: pathlib.Path) -> Iterator[Operator]:
     """Yield an account with the documented Role, but without the optional Role for node statistics."""
     account = Operator(cluster, tmp_path, "observer")
     yield account
@@ -189,7 +190,7 @@ def check_missing_permissions_are_named(cluster: Cluster, observer: Operator) ->
 
 
 @pytest.fixture
-def storage_classes(cluster: Cluster) -> t.Iterator[tuple[str, str]]:
+def storage_classes(cluster: Cluster) -> Iterator[tuple[str, str]]:
     """Yield the names of two StorageClasses.
 
     The first deletes its volumes, binds them immediately and cannot expand them. The driver rejects the

@@ -11,6 +11,7 @@ import json
 import pathlib
 import re
 import typing as t
+from collections.abc import Callable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import table
@@ -39,7 +40,7 @@ def read_actual_pvcs(cluster: Cluster) -> dict[str, list[str]]:
 
 @pytest.mark.long
 def test_recreated_pvc_is_reported_as_claim_unknown_until_deploy_has_compared_its_records(
-    cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
+    cluster: Cluster, operator: Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
     account = operator("operator", table.READ_KUBELETS)
     cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pathlib
-import typing as t
+from collections.abc import Callable, Iterator
 
 import pytest
 
@@ -26,14 +26,14 @@ DATA_MIB = 48  # in each volume, so that a copy outlasts three tokens
 
 
 @pytest.fixture
-def tokens(cluster: Cluster, tmp_path: pathlib.Path) -> t.Iterator[ExpiringTokens]:
+def tokens(cluster: Cluster, tmp_path: pathlib.Path) -> Iterator[ExpiringTokens]:
     upgrade_runs.deploy_cluster(cluster)
     with expiring_tokens(cluster, tmp_path) as issued_tokens:
         yield issued_tokens
 
 
 def check_survives_token_expiry(
-    tokens: ExpiringTokens, token_source: str, start: t.Callable[[], PlaybookProcess]
+    tokens: ExpiringTokens, token_source: str, start: Callable[[], PlaybookProcess]
 ) -> None:
     """Assert that an operation succeeds although its token expires three times."""
     cluster = tokens.cluster

@@ -15,6 +15,7 @@ import pathlib
 import subprocess
 import sys
 import typing as t
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 
 import pytest
@@ -196,7 +197,7 @@ def build_without_ca(s: Scenario, skip_verify: object) -> Object:
 
 
 @pytest.fixture
-def scenario(tmp_path: pathlib.Path) -> t.Iterator[Scenario]:
+def scenario(tmp_path: pathlib.Path) -> Iterator[Scenario]:
     with contextlib.ExitStack() as stack:
         servers = {
             name: stack.enter_context(
@@ -209,7 +210,7 @@ def scenario(tmp_path: pathlib.Path) -> t.Iterator[Scenario]:
         )
 
 
-Prepare = t.Callable[[Scenario], object]
+Prepare = Callable[[Scenario], object]
 VIEWER = {"token": TOKEN, "as": "viewer", "as-groups": ["readers", "cn=x,ou=y"]}
 AS_VIEWER = ("impersonate-user: viewer", "impersonate-group: readers", "impersonate-group: cn=x,ou=y")
 

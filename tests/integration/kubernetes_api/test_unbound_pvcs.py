@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Callable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.volumes import pvc_writes
@@ -41,7 +41,7 @@ def wait_for_provisioning_to_start(cluster: Cluster, name: str) -> Object:
 def test_collection_deletes_a_pvc_during_provisioning_without_the_leaked_volume_of_a_plain_delete(
     cluster: Cluster,
 ) -> None:
-    deletions: dict[str, t.Callable[[Kube, Object], None]] = {
+    deletions: dict[str, Callable[[Kube, Object], None]] = {
         "temporary": pvc_deletion.delete_pvc_and_its_volume,
         "member": pvc_writes.delete_pvc,
         "plain": Kube.delete,  # last, so that its volume appears after any other

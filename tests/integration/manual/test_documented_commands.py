@@ -9,6 +9,7 @@ import pathlib
 import re
 import shlex
 import typing as t
+from collections.abc import Iterator
 
 import pytest
 
@@ -183,7 +184,7 @@ def test_every_playbook_command_in_the_documentation_is_on_the_list_of_commands_
 
 
 @pytest.fixture
-def drill_namespace(cluster: Cluster) -> t.Iterator[str]:
+def drill_namespace(cluster: Cluster) -> Iterator[str]:
     """Yield the name of a namespace that an administrator has created for drills."""
     name = f"{cluster.namespace}-drill"
     kubectl("create", "namespace", name)

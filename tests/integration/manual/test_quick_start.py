@@ -10,7 +10,7 @@ import re
 import shutil
 import subprocess
 import sys
-import typing as t
+from collections.abc import Iterator
 
 import pytest
 
@@ -23,7 +23,7 @@ NAMESPACE = "robustmq"  # the default, because the page sets no namespace
 
 
 @pytest.fixture
-def home(tmp_path: pathlib.Path) -> t.Iterator[pathlib.Path]:
+def home(tmp_path: pathlib.Path) -> Iterator[pathlib.Path]:
     (tmp_path / ".kube").mkdir()
     shutil.copy(paths.ADMIN_KUBECONFIG, tmp_path / ".kube/config")
     yield tmp_path

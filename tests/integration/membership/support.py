@@ -8,6 +8,7 @@ import contextlib
 import json
 import pathlib
 import typing as t
+from collections.abc import Iterator
 
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, PlaybookResult, kubectl
 from tests.integration.support.eventually import wait_until
@@ -85,7 +86,7 @@ def choose_write_pause(cluster: RealCluster) -> float | None:
 
 
 @contextlib.contextmanager
-def expect_no_lost_writes(cluster: RealCluster, pause: float | None = None) -> t.Iterator[RealWriter]:
+def expect_no_lost_writes(cluster: RealCluster, pause: float | None = None) -> Iterator[RealWriter]:
     """Write continuously during the block, then assert that every member has all acknowledged writes."""
     with RealWriter(cluster, pause) as writer:
         wait_for_writes(writer)

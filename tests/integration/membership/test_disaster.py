@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pathlib
-import typing as t
+from collections.abc import Iterator
 
 import pytest
 
@@ -352,7 +352,7 @@ def test_recover_stops_and_keeps_the_volumes_when_the_quorum_returns_meanwhile(c
 
 
 @pytest.fixture
-def backup_site(cluster: Cluster) -> t.Iterator[Cluster]:
+def backup_site(cluster: Cluster) -> Iterator[Cluster]:
     """Yield a second namespace, which outlives the cluster's namespace."""
     site = Cluster(f"{cluster.namespace}-s3")
     kubectl("create", "namespace", site.namespace)

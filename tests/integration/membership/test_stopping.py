@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Callable
 
 import pytest
 
@@ -99,7 +99,7 @@ def test_fence_hibernate_wake_and_resize_lose_no_write(cluster: Cluster, profile
 
 @pytest.mark.core
 def test_documented_roles_are_enough_for_scale_fence_hibernate_and_recover(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     account = operator("operator")
     members = deploy_generation(cluster, "contract", pc_replicas=1)

@@ -9,7 +9,7 @@ import os
 import pathlib
 import signal
 import sys
-import typing as t
+from collections.abc import Iterator
 
 import pytest
 
@@ -39,7 +39,7 @@ def break_log_hold(members, ordinal: int) -> None:
 
 
 @contextlib.contextmanager
-def suspend_broker_agent(members) -> t.Iterator[None]:
+def suspend_broker_agent(members) -> Iterator[None]:
     stat = pathlib.Path(f"/proc/{find_server_pid_in_pod(members, POD)}/stat").read_text()
     agent = int(stat.rpartition(")")[2].split()[1])
     os.kill(agent, signal.SIGSTOP)

@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import pathlib
 import typing as t
+from collections.abc import Callable
 
 import pytest
 import yaml
@@ -23,7 +24,7 @@ def read_user(kubeconfig: str) -> Object:
 
 
 @pytest.fixture
-def account(cluster: Cluster, operator: t.Callable[..., Operator]) -> Operator:
+def account(cluster: Cluster, operator: Callable[..., Operator]) -> Operator:
     """Return an account with the documented Role. The playbook needs a StatefulSet, but no pods."""
     account = operator("operator")
     labels = {"app": "robustmq"}

@@ -9,6 +9,7 @@ import gzip
 import json
 import pathlib
 import typing as t
+from collections.abc import Callable, Iterator
 
 import pytest
 import urllib3
@@ -32,7 +33,7 @@ NAMESPACE_LABEL = "kubernetes.io/metadata.name"
 
 
 @pytest.fixture
-def prometheus_stack(cluster: Cluster) -> t.Iterator[Cluster]:
+def prometheus_stack(cluster: Cluster) -> Iterator[Cluster]:
     """Yield another namespace, with a Prometheus object that has no pods."""
     install_operator_crds()
     prometheus_cluster = Cluster(f"{cluster.namespace}-stack")
@@ -77,7 +78,7 @@ def has_warning(run: PlaybookResult, text: str) -> bool:
 
 
 def test_prometheus_operator_loads_the_alert_rules_and_later_runs_keep_them_and_admit_the_scraper(
-    cluster: Cluster, prometheus_stack: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
+    cluster: Cluster, prometheus_stack: Cluster, operator: Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
     account, (role, cluster_role) = operator(), load_documented_roles("operator")[:2]
     account.grant(role)

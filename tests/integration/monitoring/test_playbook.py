@@ -8,6 +8,7 @@ import json
 import pathlib
 import subprocess
 import typing as t
+from collections.abc import Callable
 
 import pytest
 import yaml
@@ -106,7 +107,7 @@ def test_missing_prometheus_crds_stop_the_monitoring_playbook_before_it_creates_
 
 @pytest.mark.long
 def test_monitoring_playbook_manages_prometheus_operator_objects_with_the_documented_role(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     install_operator_crds()
     missing = Permission("create", "prometheusrules", "monitoring.coreos.com")

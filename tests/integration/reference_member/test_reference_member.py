@@ -19,6 +19,7 @@ import socket
 import subprocess
 import typing as t
 import urllib.request
+from collections.abc import Callable, Iterator
 
 import pytest
 
@@ -110,7 +111,7 @@ class LocalCluster:
             return None
 
     def wait_for(
-        self, condition: t.Callable[[dict[int, Metrics | None]], bool], seconds: float = 30
+        self, condition: Callable[[dict[int, Metrics | None]], bool], seconds: float = 30
     ) -> dict[int, Metrics | None]:
         """Wait until the metrics of the three members satisfy ``condition``, and return them."""
         return wait_until(lambda: {i: self.try_read_metrics(i) for i in (1, 2, 3)}, condition, seconds)
@@ -179,7 +180,7 @@ def describe_structure(value: t.Any) -> t.Any:
     return type(value).__name__
 
 
-def find_differences(actual: Metrics | None, real: Metrics, path: str = "") -> t.Iterator[str]:
+def find_differences(actual: Metrics | None, real: Metrics, path: str = "") -> Iterator[str]:
     """Yield the differences between the structure of a member's metrics and of the recorded metrics.
 
     A null on one side counts only for keys that are not in ``MAY_BE_NULL``.
@@ -200,7 +201,7 @@ MAY_BE_NULL = {
 }
 
 
-def _compare(a: t.Any, b: t.Any, path: str) -> t.Iterator[str]:
+def _compare(a: t.Any, b: t.Any, path: str) -> Iterator[str]:
     if isinstance(a, dict) and isinstance(b, dict):
         if a and b:
             for key in a.keys() ^ b.keys():
@@ -227,7 +228,7 @@ def assert_matches_recording(metrics: dict[int, Metrics | None], name: str) -> N
 
 
 @pytest.fixture
-def local_cluster(tmp_path: pathlib.Path) -> t.Iterator[LocalCluster]:
+def local_cluster(tmp_path: pathlib.Path) -> Iterator[LocalCluster]:
     processes = LocalCluster(
         str(artifacts.ensure_built([artifacts.REFERENCE_MEMBER])[artifacts.REFERENCE_MEMBER.name]), tmp_path
     )

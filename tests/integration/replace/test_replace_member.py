@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import os
 import typing as t
+from collections.abc import Callable
 
 import pytest
 
@@ -69,7 +70,7 @@ def assert_member_replaced(cluster: Cluster, ordinal: int, old_uid: str, other_p
 
 @pytest.mark.core
 def test_replace_member_replaces_a_destroyed_volume_without_lost_writes_and_resumes_after_a_kill(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     kubeconfig = operator("operator").kubeconfig
     assert cluster.play("deploy").exit_code == 0
@@ -195,7 +196,7 @@ def check_replacement_needs_one_leader_and_a_quorum(cluster: Cluster) -> None:
     assert [row["member"] for row in final_run.last_result("pc_replace_member")["groups"]] == ["voter"] * 3
 
 
-STEPS: list[tuple[str, t.Callable[[Cluster, str], t.Any]]] = [
+STEPS: list[tuple[str, Callable[[Cluster, str], t.Any]]] = [
     ("the replacement is recorded", lambda c, old_uid: read_replace_phase(c) == "held"),
     (
         "the PVC has the finalizer",

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import json
 import time
-import typing as t
+from collections.abc import Callable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import table
@@ -49,7 +49,7 @@ def read_object_versions(cluster: Cluster, ignored_config_map: str) -> Object:
 
 @pytest.mark.long
 def test_drill_verifies_a_backup_and_changes_nothing_in_the_running_cluster(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     kubeconfig = operator("backup", table.DRILL_ANYWHERE, table.TEST_BROKER_ANYWHERE).kubeconfig
     deploy_cluster(cluster)
@@ -86,7 +86,7 @@ def test_drill_verifies_a_backup_and_changes_nothing_in_the_running_cluster(
 
 
 def test_restore_test_in_an_existing_namespace_passes_with_limited_roles_and_leaves_no_object_there(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     account, drill_namespace = operator("backup"), f"{cluster.namespace}-drill"
     deploy_cluster(cluster)

@@ -11,6 +11,7 @@ import pathlib
 import subprocess
 import tempfile
 import typing as t
+from collections.abc import Iterator
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backups.manifests import (
@@ -105,7 +106,7 @@ def corrupt_image(image: pathlib.Path, marker: bytes) -> None:
 
 
 @contextlib.contextmanager
-def mount_volume(cluster: Cluster, pvc_name: str) -> t.Iterator[pathlib.Path]:
+def mount_volume(cluster: Cluster, pvc_name: str) -> Iterator[pathlib.Path]:
     """Wait until no pod mounts the PVC, then mount its volume and yield the folder."""
     csi = read_all_pvs()[cluster.get("pvc", pvc_name)["spec"]["volumeName"]]["spec"]["csi"]
     image = CSI_STATE_DIR / csi["driver"] / "volumes" / f"{csi['volumeHandle']}.img"

@@ -7,7 +7,7 @@ from __future__ import annotations
 import os
 import random
 import time
-import typing as t
+from collections.abc import Callable
 
 import pytest
 
@@ -63,7 +63,7 @@ def is_starting_members(cluster: Cluster) -> bool:
     return has_swapped_volume(cluster) and cluster.get("statefulset", NAME)["spec"]["replicas"] == 3
 
 
-KILL_POINTS: list[t.Callable[[Cluster], bool]] = [
+KILL_POINTS: list[Callable[[Cluster], bool]] = [
     is_filling_volumes,
     has_verified_volume,
     has_stopped_members,

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import json
-import typing as t
+from collections.abc import Callable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import table
@@ -20,7 +20,7 @@ RECLAIM_DELETE = {"spec": {"persistentVolumeReclaimPolicy": "Delete"}}
 
 @pytest.mark.core
 def test_admission_policy_limits_cluster_wide_permissions_to_the_listed_namespaces(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     account = operator(
         "operator",
@@ -80,7 +80,7 @@ def test_admission_policy_limits_cluster_wide_permissions_to_the_listed_namespac
 
 @pytest.mark.core
 def test_admission_policy_limits_node_proxy_requests_to_the_kubelets_statistics_and_configuration(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     account = operator("observer", table.READ_KUBELETS)
     node = kubectl("get", "nodes", "-o", "jsonpath={.items[0].metadata.name}")

@@ -16,6 +16,7 @@ import json
 import pathlib
 import typing as t
 import uuid
+from collections.abc import Callable, Iterator
 
 import pytest
 import yaml
@@ -118,7 +119,7 @@ PLAYBOOKS_FOR_WINDOWS_FILE = ("deploy", "evidence", "fleet", "schedule")
 
 
 @pytest.fixture(scope="module")
-def prepare_cluster() -> t.Iterator[t.Callable[[str], Cluster]]:
+def prepare_cluster() -> Iterator[Callable[[str], Cluster]]:
     """Yield a function that returns a cluster on which the named playbook was the last to run."""
     cleanup = contextlib.ExitStack()
 
@@ -157,8 +158,8 @@ def build_variables(playbook: str, cluster: Cluster, folder: pathlib.Path) -> Ob
 )
 def test_every_playbook_connects_only_as_the_chosen_user_and_prints_no_secret(
     playbook: str,
-    build_case: t.Callable[[str, pathlib.Path], Case],
-    prepare_cluster: t.Callable[[str], Cluster],
+    build_case: Callable[[str, pathlib.Path], Case],
+    prepare_cluster: Callable[[str], Cluster],
     tmp_path: pathlib.Path,
 ) -> None:
     cluster = prepare_cluster(PRECEDED_BY.get(playbook, "backup"))

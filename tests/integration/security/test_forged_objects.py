@@ -12,7 +12,7 @@ import contextlib
 import json
 import pathlib
 import threading
-import typing as t
+from collections.abc import Callable, Iterator
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.lease import Lease
@@ -42,7 +42,7 @@ PRIVILEGED_POD["spec"] = {
 
 
 @contextlib.contextmanager
-def create_drill_namespace(cluster: Cluster, account: Operator) -> t.Iterator[str]:
+def create_drill_namespace(cluster: Cluster, account: Operator) -> Iterator[str]:
     """Yield the name of a namespace for drills that already contains a ConfigMap of its owner."""
     name = f"{cluster.namespace}-drill"
     kubectl("create", "namespace", name)
@@ -56,7 +56,7 @@ def create_drill_namespace(cluster: Cluster, account: Operator) -> t.Iterator[st
 
 @pytest.mark.long
 def test_forged_objects_in_the_namespace_make_no_playbook_change_anything_outside_the_namespace(
-    cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
+    cluster: Cluster, operator: Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
     account = operator("operator")
     attacker = Attacker(cluster, tmp_path)
@@ -83,7 +83,7 @@ def test_forged_objects_in_the_namespace_make_no_playbook_change_anything_outsid
 
 
 @contextlib.contextmanager
-def acquire_lease_in_background(account: Operator, namespace: str) -> t.Iterator[None]:
+def acquire_lease_in_background(account: Operator, namespace: str) -> Iterator[None]:
     """Assert that a Lease with an endless duration can be acquired.
 
     That takes a minute, so it runs in a thread while the block does other work.

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import typing as t
+from collections.abc import Callable
 from unittest import mock
 
 import pytest
@@ -54,7 +55,7 @@ HEALTH_PERMISSIONS = [
 
 @pytest.mark.core
 def test_documented_roles_are_enough_for_deploy_status_and_destroy(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     cluster.env["K8S_AUTH_KUBECONFIG"] = operator("operator", table.READ_KUBELETS).kubeconfig
     run = cluster.play("deploy")
@@ -82,7 +83,7 @@ def test_documented_roles_are_enough_for_deploy_status_and_destroy(
 
 @pytest.mark.long
 def test_the_documented_roles_are_enough_to_observe_upgrade_and_expand(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     account = operator("observer")
     cluster.play_successfully("deploy", **XFS)
@@ -161,7 +162,7 @@ def check_expand(cluster: Cluster) -> None:
 
 
 def test_deploy_fails_before_any_write_without_a_permission_that_its_health_check_needs(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     cluster.env["K8S_AUTH_KUBECONFIG"] = operator("operator", without=Permission("list", "events")).kubeconfig
     failure = cluster.play("deploy").failure()
@@ -184,7 +185,7 @@ def grant_roles_of_0_6_0(account: Operator, *sources: str) -> None:
 
 @pytest.mark.long
 def test_account_with_the_roles_of_0_6_0_gets_its_result_or_one_error_before_any_write(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     account = operator()
     cluster.play_successfully("deploy")
@@ -242,7 +243,7 @@ def check_old_jobs_still_run(cluster: Cluster, account: Operator) -> None:
 
 @pytest.mark.long
 def test_the_documented_roles_are_enough_for_a_backup_of_every_kind(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     kubeconfig = operator("backup").kubeconfig
     assert cluster.play("deploy").exit_code == 0
@@ -266,7 +267,7 @@ def test_the_documented_roles_are_enough_for_a_backup_of_every_kind(
 
 @pytest.mark.long
 def test_the_documented_roles_are_enough_for_a_restore_and_its_rollback(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: Callable[..., Operator]
 ) -> None:
     kubeconfig = operator("operator").kubeconfig
     assert cluster.play("deploy", pc_network_policy=False).exit_code == 0

@@ -8,14 +8,15 @@ import pprint
 import resource
 import time
 import typing as t
+from collections.abc import Callable
 
 T = t.TypeVar("T")
 MAX_PAUSE_SECONDS = 0.5
 
 
 def wait_until(
-    poll: t.Callable[[], T],
-    accept: t.Callable[[T], t.Any] = bool,
+    poll: Callable[[], T],
+    accept: Callable[[T], t.Any] = bool,
     seconds: float = 60,
     pause: float = 0.1,
     message: str = "",

@@ -11,6 +11,7 @@ import re
 import subprocess
 import textwrap
 import typing as t
+from collections.abc import Callable, Iterable, Iterator
 
 import yaml
 
@@ -82,13 +83,13 @@ def list_changed_fields(old: t.Any, new: t.Any, pointer: str = "") -> list[str]:
     ]
 
 
-def is_ignored(pointer: str, ignored: t.Iterable[str]) -> bool:
+def is_ignored(pointer: str, ignored: Iterable[str]) -> bool:
     """Return whether the field is below an ignored pointer, or is one of the collection's annotations."""
     return pointer.startswith(OWN_ANNOTATIONS) or any(f"{pointer}/".startswith(f"{p}/") for p in ignored)
 
 
 @contextlib.contextmanager
-def record_events(namespace: str, folder: pathlib.Path) -> t.Iterator[t.Callable[[], list[Object]]]:
+def record_events(namespace: str, folder: pathlib.Path) -> Iterator[Callable[[], list[Object]]]:
     """Watch the namespace, and yield a function that returns the watch events since its last call."""
     with contextlib.ExitStack() as stack:
         watches = []

@@ -5,14 +5,14 @@
 from __future__ import annotations
 
 import contextlib
-import typing as t
+from collections.abc import Iterator
 
 from .cluster import Cluster, kubectl
 from .eventually import wait_until
 
 
 @contextlib.contextmanager
-def limit_namespace(cluster: Cluster, name: str, hard: str, *flags: str) -> t.Iterator[None]:
+def limit_namespace(cluster: Cluster, name: str, hard: str, *flags: str) -> Iterator[None]:
     """Enforce a ResourceQuota during the block. ``hard`` is a list such as ``pods=3,cpu=1``."""
     kubectl("create", "quota", name, f"--hard={hard}", *flags, "-n", cluster.namespace)
     try:

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import contextlib
 import pathlib
-import typing as t
 import uuid
+from collections.abc import Callable, Iterator
 
 from tests.integration.support.cluster import NAME, Cluster, Object
 from tests.integration.support.playbooks.health_cases import poll_until_healthy
@@ -19,7 +19,7 @@ MAX_IDLE_CLUSTERS = 2  # an idle cluster also uses processor time
 
 
 @contextlib.contextmanager
-def borrow(has_failed: t.Callable[[Cluster], bool]) -> t.Iterator[Cluster]:
+def borrow(has_failed: Callable[[Cluster], bool]) -> Iterator[Cluster]:
     """Yield a cluster that no other test is using. Deploy one if none is idle.
 
     A cluster is not used again after its test failed or was killed. A test that changes the StatefulSet

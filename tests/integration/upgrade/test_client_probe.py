@@ -9,6 +9,7 @@ import os
 import pathlib
 import signal
 import typing as t
+from collections.abc import Callable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
@@ -174,7 +175,7 @@ def test_rollback_measures_mqtt_traffic_and_status_and_backup_do_not_list_the_me
 
 @pytest.mark.long
 def test_restart_succeeds_with_a_warning_when_its_mqtt_probe_cannot_log_in_to_the_broker(
-    cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
+    cluster: Cluster, operator: Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
     def restart(**variables: t.Any) -> PlaybookResult:
         return play(cluster, "restart", pc_ordinal=3, **variables)

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import json
 import typing as t
+from collections.abc import Iterator
 from unittest import mock
 
 import pytest
@@ -40,7 +41,7 @@ MEMBER_PODS = {f"{NAME}-{ordinal}" for ordinal in (1, 2, 3)}
 
 
 @pytest.fixture
-def slow_volumes(cluster: Cluster) -> t.Iterator[Object]:
+def slow_volumes(cluster: Cluster) -> Iterator[Object]:
     """Yield the variables for deploying v0_4 on volumes that are slow to mount."""
     storage_class = {
         "apiVersion": "storage.k8s.io/v1",

@@ -8,7 +8,7 @@ import contextlib
 import itertools
 import json
 import subprocess
-import typing as t
+from collections.abc import Callable, Iterator
 
 import pytest
 
@@ -41,14 +41,14 @@ def test_backup_that_starts_with_an_upgrade_never_stores_a_template_that_has_not
     check_backup_refuses_a_template_that_is_staged_while_it_waits_for_the_lease(cluster)
 
 
-def check_run_without_changes_takes_no_lease(cluster: Cluster, run: t.Callable[[], object]) -> None:
+def check_run_without_changes_takes_no_lease(cluster: Cluster, run: Callable[[], object]) -> None:
     before = cluster.get("lease", LEASE), cluster.read_resource_versions()
     run()
     assert (cluster.get("lease", LEASE), cluster.read_resource_versions()) == before
 
 
 @contextlib.contextmanager
-def watch_lease_holders(cluster: Cluster) -> t.Iterator[list[str]]:
+def watch_lease_holders(cluster: Cluster) -> Iterator[list[str]]:
     """Yield a list that gets the operation of each successive holder when the block ends; "" for none."""
     columns = "-o=custom-columns=:.spec.holderIdentity"
     command = ["kubectl", "get", "lease", LEASE, "-n", cluster.namespace, "--watch", "--no-headers", columns]

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import json
 import typing as t
+from collections.abc import Callable
 from dataclasses import dataclass, field
 
 import pytest
@@ -101,7 +102,7 @@ class FaultInjector(Background):
                 self.injection_count += 1
 
 
-def call_ignoring_failure(function: t.Callable[..., None], *arguments: t.Any) -> None:
+def call_ignoring_failure(function: Callable[..., None], *arguments: t.Any) -> None:
     """Call the function and ignore a kubectl failure, because the pod may be stopping."""
     try:
         function(*arguments)

@@ -8,6 +8,7 @@ import os
 import random
 import time
 import typing as t
+from collections.abc import Callable
 
 import pytest
 
@@ -48,7 +49,7 @@ PHASES = (
 
 def start_and_kill(
     cluster: Cluster,
-    condition: t.Callable[[PlaybookProcess], t.Any],
+    condition: Callable[[PlaybookProcess], t.Any],
     description: str,
     playbook: str = "upgrade",
     version: str = "",
@@ -65,13 +66,13 @@ def start_and_kill(
     assert len(unready) <= 1, f"{description}: {unready}"
 
 
-def build_pod_replaced_condition(cluster: Cluster) -> t.Callable[[PlaybookProcess], bool]:
+def build_pod_replaced_condition(cluster: Cluster) -> Callable[[PlaybookProcess], bool]:
     """Return a condition that is true once any member's current pod has been deleted or changed."""
     before = [identify_server(cluster, o) for o in range(3)]
     return lambda _run: [identify_server(cluster, o) for o in range(3)] != before
 
 
-def build_phase_condition(ordinal: int, phase: str) -> t.Callable[[PlaybookProcess], bool]:
+def build_phase_condition(ordinal: int, phase: str) -> Callable[[PlaybookProcess], bool]:
     """Return a condition that is true once the run has printed this phase or a later phase for the member."""
     return lambda run: run.has_member_line(ordinal, *PHASES[PHASES.index(phase) :])
 

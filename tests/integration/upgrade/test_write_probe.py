@@ -8,7 +8,7 @@ import contextlib
 import os
 import subprocess
 import time
-import typing as t
+from collections.abc import Iterator
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.write_probe import WriteProbe
@@ -29,7 +29,7 @@ CONTRACT = PROFILES["contract"]
 @contextlib.contextmanager
 def run_write_probe(
     cluster: Cluster, profile: str = "contract", kube: Kube | None = None
-) -> t.Iterator[WriteProbe]:
+) -> Iterator[WriteProbe]:
     """Yield a write probe on a healthy cluster, then assert that none of its writes is missing."""
     server_profile = PROFILES[profile]
     pods = [f"{NAME}-{server_profile.first_ordinal + offset}" for offset in range(3)]
@@ -61,7 +61,7 @@ def wait_for_steady_writes(writer: WriteProbe) -> None:
 
 
 @contextlib.contextmanager
-def expect_write_gap(writer: WriteProbe, longer_than_ms: int) -> t.Iterator[None]:
+def expect_write_gap(writer: WriteProbe, longer_than_ms: int) -> Iterator[None]:
     """Wait for writes to resume after the block. The writer must report a gap that has ended."""
     started_at = time.monotonic()
     stopped_ms_before = writer.build_summary()["stopped_ms"]

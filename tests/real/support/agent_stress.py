@@ -13,7 +13,7 @@ import signal
 import socket
 import subprocess
 import time
-import typing as t
+from collections.abc import Iterator
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.agent import settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.grpc import Endpoint
@@ -48,7 +48,7 @@ def raise_own_file_limit() -> None:
 
 
 @contextlib.contextmanager
-def connect_many_clients(broker: Broker) -> t.Iterator[list[RawClient]]:
+def connect_many_clients(broker: Broker) -> Iterator[list[RawClient]]:
     raise_own_file_limit()
     address, login = broker.address, broker.superuser
     with contextlib.ExitStack() as stack:

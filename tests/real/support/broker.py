@@ -16,6 +16,7 @@ import subprocess
 import typing as t
 import urllib.request
 import uuid
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
@@ -41,7 +42,7 @@ def _run_script(name: str, replacements: dict[str, str], folder: pathlib.Path) -
 
 
 @contextlib.contextmanager
-def forward_port(namespace: str, pod: str, port: int = HTTP_PORT) -> t.Iterator[str]:
+def forward_port(namespace: str, pod: str, port: int = HTTP_PORT) -> Iterator[str]:
     """Forward a port of the pod, and yield the local ``host:port``."""
     command = ["kubectl", "port-forward", "-n", namespace, f"pod/{pod}", f":{port}"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
@@ -101,7 +102,7 @@ class Broker:
         """Connect as the superuser. ``resume`` and ``keep_session`` are passed to ``Connection``."""
         return Connection(self.address, self.superuser, client_id, resume=resume, keep_session=keep_session)
 
-    def create(self, kind: str, records: t.Iterable[Object]) -> None:
+    def create(self, kind: str, records: Iterable[Object]) -> None:
         """Create records of the kind ``user`` or ``acl`` through the admin API."""
         with forward_port(self.cluster.namespace, POD) as address:
             for record in records:

@@ -17,7 +17,7 @@ import random
 import socket
 import struct
 import sys
-import typing as t
+from collections.abc import Callable
 
 ORIGINAL_DESTINATION = 80  # SO_ORIGINAL_DST
 
@@ -29,7 +29,7 @@ def _read_original_destination(client: socket.socket) -> tuple[str, int]:
 
 
 async def _forward(
-    source: asyncio.StreamReader, destination: asyncio.StreamWriter, choose_delay: t.Callable[[], float]
+    source: asyncio.StreamReader, destination: asyncio.StreamWriter, choose_delay: Callable[[], float]
 ) -> None:
     """Forward each chunk after its delay, in order. Reading continues while earlier chunks wait."""
     queue: asyncio.Queue[tuple[float, bytes]] = asyncio.Queue()

@@ -9,6 +9,7 @@ import itertools
 import random
 import time
 import typing as t
+from collections.abc import Callable, Generator, Iterator
 
 from .device_clients import Link, Will
 from .device_log import DeviceLog
@@ -18,7 +19,7 @@ from .sensor_clients import Client, ClientPool
 from .sensor_log import Reading
 
 T = t.TypeVar("T")
-Script = t.Generator[None, None, T]
+Script = Generator[None, None, T]
 
 VISITOR_SESSION_SECONDS = 60
 PHONE_SESSION_SECONDS = 30  # phones return shortly before and shortly after their sessions expire
@@ -26,14 +27,14 @@ COMMAND_WAIT_SECONDS = 30
 COMMAND_MEMORY_SECONDS = 600  # a meter no longer stays awake for an older command
 
 
-def wait(seconds: float, is_done: t.Callable[[], object] = bool) -> Script[None]:
+def wait(seconds: float, is_done: Callable[[], object] = bool) -> Script[None]:
     """Yield until the condition is true or the time is over."""
     deadline = time.monotonic() + seconds
     while not is_done() and time.monotonic() < deadline:
         yield
 
 
-def _wait_on_link(link: Link, seconds: float, is_done: t.Callable[[], object] = bool) -> Script[None]:
+def _wait_on_link(link: Link, seconds: float, is_done: Callable[[], object] = bool) -> Script[None]:
     for _turn in wait(seconds, lambda: is_done() or not link.is_open):
         link.mqtt.loop_misc()
         yield
@@ -134,7 +135,7 @@ class Scripts:
     @contextlib.contextmanager
     def _open(
         self, name: str, is_mqtt5: bool, session_seconds: int, will: Will | None = None, inbox: str = ""
-    ) -> t.Iterator[Link]:
+    ) -> Iterator[Link]:
         link = Link(self._pool, name, is_mqtt5, session_seconds, will, inbox)
         try:
             yield link

@@ -10,6 +10,7 @@ from __future__ import annotations
 import collections
 import math
 import typing as t
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 
 from .sensor_log import Reading
@@ -34,7 +35,7 @@ class Period(t.NamedTuple):
     end: float = math.inf
 
 
-def _overlaps(periods: t.Iterable[Period], start: float, end: float) -> bool:
+def _overlaps(periods: Iterable[Period], start: float, end: float) -> bool:
     return any(period.start <= end and start <= period.end for period in periods)
 
 
@@ -82,7 +83,7 @@ class Account(t.NamedTuple):
         )
 
 
-def account_for(readings: t.Sequence[Reading], period: Period, evidence: Evidence) -> Account:
+def account_for(readings: Sequence[Reading], period: Period, evidence: Evidence) -> Account:
     """Return the account of the messages that were sent in a period.
 
     :param readings: all messages in the order of sending, because earlier ones show that a topic existed.

@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import time
 import typing as t
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
 from .broker import Broker
@@ -39,7 +40,7 @@ class Comparison(t.NamedTuple):
         return [kind for kind, count in self.after._asdict().items() if count < expected[kind]]
 
 
-def compare(broker: Broker, operation: t.Callable[[Sample], str], *, restores: bool = False) -> Comparison:
+def compare(broker: Broker, operation: Callable[[Sample], str], *, restores: bool = False) -> Comparison:
     """Write two samples. Read one back at once as the control, and the other after the operation.
 
     :param operation: returns how it ended.

@@ -9,6 +9,7 @@ import itertools
 import time
 import typing as t
 import uuid
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
 from tests.integration.support.background import Background
@@ -39,7 +40,7 @@ class Counts(t.NamedTuple):
     offsets: int  # are committed on every member
 
 
-def wait_for(is_done: t.Callable[[], bool], seconds: float) -> bool:
+def wait_for(is_done: Callable[[], bool], seconds: float) -> bool:
     """Poll until ``is_done``. Return False after the timeout."""
     deadline = time.monotonic() + seconds
     while not is_done():

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping
 
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults
@@ -52,7 +53,7 @@ def count_missing_values(cluster: RealCluster, flood: WriteFlood) -> dict[int, i
     return {ordinal: missing for ordinal, missing in counts.items() if missing}
 
 
-def format_health(health: t.Mapping[str, t.Any]) -> str:
+def format_health(health: Mapping[str, t.Any]) -> str:
     """Return a one-line summary of a ``pc_health`` result."""
     return (
         f"healthy: {health['healthy']};"

@@ -8,6 +8,7 @@ import contextlib
 import time
 import typing as t
 import uuid
+from collections.abc import Callable, Container, Sequence
 
 from tests.integration.support.background import Background
 from tests.integration.support.eventually import wait_until
@@ -39,7 +40,7 @@ class PowerLoss(t.NamedTuple):
 class NumberWriter(Background):
     """Passes consecutive numbers to a function, until that function fails or returns True."""
 
-    def __init__(self, write: t.Callable[[str], object], pause_seconds: float = PAUSE_SECONDS) -> None:
+    def __init__(self, write: Callable[[str], object], pause_seconds: float = PAUSE_SECONDS) -> None:
         super().__init__()
         self._write, self._pause_seconds = write, pause_seconds
         self.times: list[float] = []  # of the acknowledgements
@@ -51,12 +52,12 @@ class NumberWriter(Background):
                     return
                 self.times.append(time.monotonic())
 
-    def list_lost(self, stored: t.Container[str]) -> list[float]:
+    def list_lost(self, stored: Container[str]) -> list[float]:
         """Return when each number that is not stored was acknowledged."""
         return [when for number, when in enumerate(self.times) if str(number) not in stored]
 
 
-def measure_power_loss(broker: Broker, after_seconds: float, pods: t.Sequence[str] = (POD,)) -> PowerLoss:
+def measure_power_loss(broker: Broker, after_seconds: float, pods: Sequence[str] = (POD,)) -> PowerLoss:
     """Publish to a new topic for this long, cut the power of these pods, and publish again."""
     name = uuid.uuid4().hex[:8]
     topic = f"power/{name}"

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import itertools
 import typing as t
+from collections.abc import Iterator
 
 from tests.integration.support.members.raw_grpc import _call, _encode_field, list_values
 
@@ -37,7 +38,7 @@ def read_offset(member: str, group: str) -> int:
     return sum(entry.get(3, 0) for entry in entries)
 
 
-def _decode(message: bytes) -> t.Iterator[tuple[int, t.Any]]:
+def _decode(message: bytes) -> Iterator[tuple[int, t.Any]]:
     """Yield the number and value of each field of a protobuf message that has only integers and bytes."""
     stream = iter(message)
     while key := _read_varint(stream):
@@ -45,7 +46,7 @@ def _decode(message: bytes) -> t.Iterator[tuple[int, t.Any]]:
         yield key >> 3, bytes(itertools.islice(stream, value)) if key & 7 == 2 else value
 
 
-def _read_varint(stream: t.Iterator[int]) -> int:
+def _read_varint(stream: Iterator[int]) -> int:
     """Return the next integer; 0 at the end of the stream."""
     value = 0
     for position, byte in enumerate(stream):

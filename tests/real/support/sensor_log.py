@@ -7,6 +7,7 @@ from __future__ import annotations
 import itertools
 import statistics
 import typing as t
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 
 
@@ -81,7 +82,7 @@ class ConnectionAttempt:
 class SensorLog:
     """The events of one run. One thread may record while another reads."""
 
-    topics: t.Sequence[str]  # of the sensors; a topic that gets only one message is not listed
+    topics: Sequence[str]  # of the sensors; a topic that gets only one message is not listed
     readings: dict[bytes, Reading] = field(default_factory=dict)  # by payload
     wrong_topic: int = 0
     disconnects: int = 0
@@ -99,7 +100,7 @@ class SensorLog:
         """Return whether every topic has a message sent after ``start``, acknowledged and delivered."""
         return not self.list_silent_topics(start, self.topics)
 
-    def list_silent_topics(self, start: float, topics: t.Iterable[str]) -> list[str]:
+    def list_silent_topics(self, start: float, topics: Iterable[str]) -> list[str]:
         """Return the topics that have no message sent after ``start``, acknowledged and delivered."""
         recent = itertools.takewhile(lambda r: r.sent_at >= start, reversed(list(self.readings.values())))
         return sorted(set(topics) - {r.topic for r in recent if r.acknowledged_at and r.delivered_at})

@@ -17,6 +17,7 @@ import itertools
 import time
 import typing as t
 import uuid
+from collections.abc import Callable
 
 from tests.integration.support.background import Background
 from tests.integration.support.eventually import wait_until
@@ -131,7 +132,7 @@ class Sensors(Background):
                 next(creators).publish_to_new_topic()
 
         seconds = PLANT_INTERVAL_SECONDS if self._pool.is_plant else 1
-        intervals: dict[t.Callable[[], None], float] = {
+        intervals: dict[Callable[[], None], float] = {
             self._subscriber.keep_connected: 1,
             lambda: next(sensors).publish_unless_waiting(): seconds / len(self._sensors),
             self._connect_new_client: NEW_CLIENT_INTERVAL_SECONDS,

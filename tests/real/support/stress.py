@@ -9,6 +9,7 @@ import pathlib
 import subprocess
 import sys
 import typing as t
+from collections.abc import Iterator
 
 from tests.integration.support.cluster import NAME, Cluster
 from tests.integration.support.members.member_processes import list_pod_pids, wait_for_server_pid
@@ -65,7 +66,7 @@ def saturate_member_cpu(cluster: Cluster, ordinal: int) -> CpuLoad:
 @contextlib.contextmanager
 def delay_peer_traffic(
     cluster: Cluster, ordinal: int, milliseconds: int = 100, jitter: int = 10
-) -> t.Iterator[None]:
+) -> Iterator[None]:
     """Delay the data that a member sends to its peers over connections that it opens.
 
     Existing connections are closed, so that the member reconnects through the delay proxy.

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Sequence
 
 
 class ResultRow(t.NamedTuple):
@@ -21,7 +22,7 @@ def format_test_title(nodeid: str) -> str:
     return nodeid.rpartition("::")[2].removeprefix("test_").replace("_", " ")
 
 
-def format_table(title: str, rows: t.Sequence[ResultRow]) -> list[str]:
+def format_table(title: str, rows: Sequence[ResultRow]) -> list[str]:
     """Return the lines of the table: the title, the header, and each test with one line per measurement."""
     width = max([len(row.test_title) for row in rows] + [len("story")])
     lines = [title, f"{'story':{width}}  {'result':8}  {'took':>6}  measured"]

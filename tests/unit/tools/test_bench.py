@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import math
 import typing as t
+from collections.abc import Iterator
 from types import SimpleNamespace
 
 import pytest
@@ -92,7 +93,7 @@ def replace_benchmarks(monkeypatch: pytest.MonkeyPatch) -> list[str]:
 
 
 def add_broken_benchmark(error: BaseException) -> None:
-    def measure(_namespace: str, _rounds: int) -> t.Iterator[bool]:
+    def measure(_namespace: str, _rounds: int) -> Iterator[bool]:
         yield True
         raise error
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import os
 import pathlib
-import typing as t
+from collections.abc import Iterator
 
 from ...server import cache_updates
 from ...server.duties import BROKER_PROBE
@@ -42,7 +42,7 @@ class BrokerProbe(Duty):
             pass
         return ""
 
-    def _list_processes(self) -> t.Iterator[int]:
+    def _list_processes(self) -> Iterator[int]:
         """Yield the server and its descendants, because the server's command can be a wrapper."""
         parents = {}
         for folder in pathlib.Path("/proc").glob("[0-9]*"):

@@ -14,7 +14,7 @@ from __future__ import annotations
 import contextlib
 import math
 import time
-import typing as t
+from collections.abc import Iterable, Iterator
 
 from ...server import admin_lists, duties
 from ...server.admin_lists import MAX_SAMPLE_ROWS, Row
@@ -81,7 +81,7 @@ class CrashedSessions(Duty):
         seconds = min(max(REST_FACTOR * (time.thread_time() - processor_seconds), 0.25), 1)
         return 0.05 if self._correct_due_sessions() else seconds
 
-    def _note_events(self, events: t.Iterable[Event]) -> None:
+    def _note_events(self, events: Iterable[Event]) -> None:
         times: dict[str, int] = {}
         for event in events:
             key = rules.compute_key(event.client_id)
@@ -201,7 +201,7 @@ class CrashedSessions(Duty):
             requests = [(build_request("ListSession"), LIST_SECONDS)]
         records = (record for request in requests for record in leader.stream(*request))
 
-        def select() -> t.Iterator[CacheUpdate]:
+        def select() -> Iterator[CacheUpdate]:
             for session in decode_readable(records, decode_session_connection):
                 key = rules.compute_key(session.client_id)
                 if key not in wanted:

@@ -9,7 +9,7 @@ changes only the broker's copy of a record in memory. If the duty fails, message
 from __future__ import annotations
 
 import time
-import typing as t
+from collections.abc import Iterator
 
 from ...server import duties, retention
 from ...server.cache_updates import CacheUpdate, Resource
@@ -58,9 +58,7 @@ class MessageRetention(Duty):
                 self.log(f"set to {seconds} s for {count} shard(s)")
         return CHECK_SECONDS
 
-    def _list_updates(
-        self, leader: Endpoint, seconds: int, earlier: dict[int, int]
-    ) -> t.Iterator[CacheUpdate]:
+    def _list_updates(self, leader: Endpoint, seconds: int, earlier: dict[int, int]) -> Iterator[CacheUpdate]:
         for shard in decode_readable(leader.stream(LIST_SHARDS), decode_shard_record):
             has_default = shard.retention_seconds == retention.DEFAULT_SECONDS
             if shard.is_plain and has_default and not shard.topic.startswith("$"):

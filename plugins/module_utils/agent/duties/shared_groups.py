@@ -8,6 +8,7 @@ import contextlib
 import os
 import time
 import typing as t
+from collections.abc import Callable, Hashable, Iterable, Iterator
 
 from ...server import duties, share_groups
 from ...server.protocol import GrpcCall
@@ -72,7 +73,7 @@ class SharedGroups(Duty):
         return max(POLL_SECONDS, rest_seconds)
 
     def _read_plans(self, leader: Endpoint, reads_subscriptions: bool) -> list[GroupPlan]:
-        def read_list(call: GrpcCall, decode: t.Callable[[bytes], T]) -> t.Iterator[T]:
+        def read_list(call: GrpcCall, decode: Callable[[bytes], T]) -> Iterator[T]:
             return decode_readable(leader.stream(call, LIST_SECONDS), decode)
 
         return share_groups.read_plans(read_list, read_broker_id(self.pod.settings), reads_subscriptions)
@@ -91,7 +92,7 @@ class SharedGroups(Duty):
             return "the reserve cannot be refilled, because the members store too many shared groups"
         is_waiting = False
 
-        def take_turn(subject: t.Hashable) -> bool:
+        def take_turn(subject: Hashable) -> bool:
             nonlocal is_waiting
             is_due = self._backoff.take_turn((plan.tenant, subject), now)
             is_waiting |= not is_due
@@ -110,7 +111,7 @@ class SharedGroups(Duty):
                 self._write(leader, "placeholders_deleted", calls)
         return "the server keeps undoing the assignment of shared groups to the broker" if is_waiting else ""
 
-    def _write(self, leader: Endpoint, event: str, calls: t.Iterable[GrpcCall]) -> None:
+    def _write(self, leader: Endpoint, event: str, calls: Iterable[GrpcCall]) -> None:
         """Send calls in their order. A rejected group must block no other, and the next round finds it."""
         self.counters[event] += 1
         try:

@@ -12,7 +12,7 @@ from __future__ import annotations
 import itertools
 import threading
 import time
-import typing as t
+from collections.abc import Iterator
 
 from ...server import admin_lists, duties
 from ...server.admin_lists import Row, encode_subscription
@@ -127,7 +127,7 @@ class Subscriptions(Duty):
         )
         batch_keys: list[int] = []
 
-        def select() -> t.Iterator[CacheUpdate]:
+        def select() -> Iterator[CacheUpdate]:
             for subscription in self._list_at_start():
                 key = compute_key(subscription)
                 if key in self._loaded_keys or not sessions.has_owner_of(subscription):
@@ -146,7 +146,7 @@ class Subscriptions(Duty):
             self._loaded_keys.update(batch_keys)
             batch_keys.clear()
 
-    def _list_at_start(self) -> t.Iterator[Subscription]:
+    def _list_at_start(self) -> Iterator[Subscription]:
         """Yield the stored subscriptions, and then those that the broker had in addition when it stopped."""
         copied_at_ms = self._copy.read_time_ms()
         missing = set(map(compute_key, self._copy.read_rows()))
@@ -159,7 +159,7 @@ class Subscriptions(Duty):
             if compute_key(row) in missing:
                 yield decode_subscription(encode_subscription(row, existed_at))
 
-    def _read_late_events(self, since_ms: int) -> t.Iterator[Event]:
+    def _read_late_events(self, since_ms: int) -> Iterator[Event]:
         """Yield no more events after an error, because the clients must not wait for the events' shard."""
         try:
             yield from EventReader(self).read_earlier(since_ms, LATE_EVENTS_MS)
@@ -192,7 +192,7 @@ class Subscriptions(Duty):
         """Copy the broker's subscriptions to the volume, and return their raft keys."""
         keys: set[int] = set()
 
-        def list_rows() -> t.Iterator[Row]:
+        def list_rows() -> Iterator[Row]:
             for row in self._list_active():
                 if row["client_id"] != PROBE:
                     keys.add(compute_raft_key(row))
@@ -228,10 +228,10 @@ class Subscriptions(Duty):
             self.counters["stored_again"] += 1
         return bool(rows)
 
-    def _list_active(self, client_id_part: str = "") -> t.Iterator[Row]:
+    def _list_active(self, client_id_part: str = "") -> Iterator[Row]:
         path = admin_lists.build_list_path("subscribe", client_id_part)
         rows = self._broker.stream_rows(path, timeout_seconds=LIST_TIMEOUT_SECONDS)
         return (row for row in rows if row["tenant"] != DECOY_TENANT)
 
-    def _list_stored(self, leader: Endpoint) -> t.Iterator[Subscription]:
+    def _list_stored(self, leader: Endpoint) -> Iterator[Subscription]:
         return decode_readable(leader.stream(build_request("ListSubscribe")), decode_subscription)

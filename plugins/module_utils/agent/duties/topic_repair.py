@@ -15,7 +15,7 @@ from __future__ import annotations
 import contextlib
 import threading
 import time
-import typing as t
+from collections.abc import Iterator
 
 from ...server import duties, internal_topics, shard_records, shards
 from ...server.cache_updates import CacheUpdate, Resource
@@ -205,12 +205,12 @@ class TopicRepair(Duty):
         return created, failure
 
 
-def _list_topics(leader: Endpoint) -> t.Iterator[StoredTopic]:
+def _list_topics(leader: Endpoint) -> Iterator[StoredTopic]:
     """Yield the topics of which all of the record has the known format."""
     return decode_readable(leader.stream(build_request("ListTopic")), decode_stored_topic)
 
 
-def _list_existing_shards(member: Endpoint) -> t.Iterator[str]:
+def _list_existing_shards(member: Endpoint) -> Iterator[str]:
     """Yield the names of the shards that have a segment, without which a shard does not work."""
     segments = member.stream(shards.LIST_SEGMENTS, LIST_SECONDS)
     return decode_readable(segments, lambda record: shards.ByteReader(record).read_string())

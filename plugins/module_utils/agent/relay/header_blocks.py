@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import collections
 import functools
-import typing as t
+from collections.abc import Mapping
 
 _STATIC_ENTRIES, _STATIC_PATH_INDEXES = 61, (4, 5)
 _MAX_DYNAMIC_ENTRIES = 128  # a table has 4,096 bytes, and an entry takes at least 32
@@ -108,7 +108,7 @@ def _decode(data: bytes, is_coded: bool) -> str:
     return text
 
 
-def encode(headers: t.Mapping[str, str]) -> bytes:
+def encode(headers: Mapping[str, str]) -> bytes:
     """Return a header block that uses no table."""
     return b"".join(b"\0" + _encode_string(name) + _encode_string(value) for name, value in headers.items())
 

@@ -8,7 +8,7 @@ import contextlib
 import socket
 import struct
 import threading
-import typing as t
+from collections.abc import Callable
 
 from ...server.protocol import GrpcCall
 from . import header_blocks
@@ -34,7 +34,7 @@ class Stream:
         self._connection, self.number, self.path, self.window = connection, number, path, window
         self.body = bytearray()
         self.is_cancelled = self.has_replied = False
-        self.on_cancel: t.Callable[[], None] | None = None  # must not block
+        self.on_cancel: Callable[[], None] | None = None  # must not block
 
     @property
     def call(self) -> GrpcCall:
@@ -54,7 +54,7 @@ class Stream:
 class Connection:
     """One connection of the client. ``on_call`` gets each complete request, and must not block."""
 
-    def __init__(self, client: socket.socket, on_call: t.Callable[[Stream], object]) -> None:
+    def __init__(self, client: socket.socket, on_call: Callable[[Stream], object]) -> None:
         self._client, self._on_call = client, on_call
         self._paths, self._block = header_blocks.PathDecoder(), b""
         self._streams: dict[int, Stream] = {}

@@ -14,7 +14,7 @@ from __future__ import annotations
 import contextlib
 import threading
 import time
-import typing as t
+from collections.abc import Iterator
 
 from ...server import engine_role, shard_records, shards
 from ...server.cache_updates import CacheUpdate, Resource, build_requests
@@ -62,7 +62,7 @@ class NewTopics:
             time.sleep(2 * POLL_SECONDS)
 
     @contextlib.contextmanager
-    def complete(self, call: GrpcCall, is_doubtful: bool) -> t.Iterator[None]:
+    def complete(self, call: GrpcCall, is_doubtful: bool) -> Iterator[None]:
         """Surround the reply to a successful call.
 
         :param is_doubtful: an earlier attempt has failed.
@@ -117,7 +117,7 @@ def _get_field(call: GrpcCall, number: int) -> bytes:
     return b""
 
 
-def _read_records(leader: Endpoint, call: GrpcCall) -> t.Iterator[CacheUpdate]:
+def _read_records(leader: Endpoint, call: GrpcCall) -> Iterator[CacheUpdate]:
     """Yield the stored records that a call has asked for. They can be those of an earlier request."""
     if call.path.endswith(CREATE_TOPIC) and (name := _get_field(call, 2)):
         records = leader.stream(build_request("ListTopic", _get_field(call, 1), name), TIMEOUT_SECONDS)

@@ -7,7 +7,7 @@ from __future__ import annotations
 import math
 import threading
 import time
-import typing as t
+from collections.abc import Iterable
 
 from ..duty import start_thread, write_log_line
 from ..grpc import Endpoint
@@ -24,7 +24,7 @@ RESTART_SECONDS = 4.0  # an outage that lasts longer is not a planned restart
 class Routes:
     """The members are asked for their status only when a call needs it, so an idle broker costs little."""
 
-    def __init__(self, addresses: t.Iterable[str]) -> None:
+    def __init__(self, addresses: Iterable[str]) -> None:
         self._changed = threading.Condition()
         self._requests: dict[str, threading.Event] = {}  # by address; wakes the member's thread
         self._statuses: dict[str, tuple[float, Status]] = {}  # of the members that answer, with their times
@@ -84,7 +84,7 @@ class Routes:
         now = time.monotonic()
         return {each: status for each, (at, status) in self._statuses.items() if now < at + EXPIRY_SECONDS}
 
-    def _add(self, addresses: t.Iterable[str]) -> None:
+    def _add(self, addresses: Iterable[str]) -> None:
         for address in set(addresses) - self._requests.keys():
             self._requests[address] = threading.Event()
             self._requests[address].set()

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import math
-import typing as t
+from collections.abc import Hashable
 
 FORGET_SECONDS = 86400
 
@@ -22,7 +22,7 @@ class Backoff:
         self._attempts = {key: each for key, each in self._attempts.items() if now < each[1] + FORGET_SECONDS}
         self.next_due_at = math.inf
 
-    def take_turn(self, repair: t.Hashable, now: float) -> bool:
+    def take_turn(self, repair: Hashable, now: float) -> bool:
         """Return whether a repair may be tried now, and count that attempt."""
         count, due_at = self._attempts.get(hash(repair), (0, now))
         if now < due_at:

@@ -7,6 +7,7 @@ from __future__ import annotations
 import functools
 import re
 import typing as t
+from collections.abc import Mapping
 
 from ...server.engine_role import ROLE, Registration
 from ...server.metrics import has_quorum
@@ -38,7 +39,7 @@ def classify(path: str) -> Demand:
     return Demand(group, not _READ.match(method))
 
 
-def choose_member(demand: Demand, statuses: t.Mapping[str, Status], known_applied: int | None) -> str | None:
+def choose_member(demand: Demand, statuses: Mapping[str, Status], known_applied: int | None) -> str | None:
     """Return the address of the member that gets a call; None if the call must wait.
 
     The leader gets every call. Without a leader, a read goes to a member that has applied the longest log of

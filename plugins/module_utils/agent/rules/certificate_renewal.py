@@ -5,13 +5,14 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 
 from ...server.key_pairs import CertificateFacts, compute_chain_digest, inspect_key_pair
 
 # The chain's digest -> the number of starts that the server has ended by itself with that certificate.
-Failures: t.TypeAlias = t.Mapping[str, int]
+Failures: t.TypeAlias = Mapping[str, int]
 
 
 @dataclass(frozen=True)
@@ -32,7 +33,7 @@ class KeyPair:
         return inspect_key_pair(self.chain, self.key)
 
 
-def choose_pair(candidates: t.Sequence[KeyPair], failures: Failures, now: float) -> KeyPair:
+def choose_pair(candidates: Sequence[KeyPair], failures: Failures, now: float) -> KeyPair:
     """Return the first of the best candidates. An expired certificate is better than a broker that is down.
 
     A start can fail for other reasons. So a certificate gets a second start, but only if no other is valid.

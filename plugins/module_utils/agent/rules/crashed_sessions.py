@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import hashlib
-import typing as t
+from collections.abc import Mapping, Sequence
 
 from ...server.admin_lists import Row
 
@@ -34,7 +34,7 @@ def is_open(row: Row) -> bool:
     return bool(row["network_connection"]) and not row["network_connection"]["mark_close"]
 
 
-def choose_connection(rows: t.Sequence[Row], latest: Row, is_responsive: bool) -> int | None:
+def choose_connection(rows: Sequence[Row], latest: Row, is_responsive: bool) -> int | None:
     """Return the connection that must get a client's messages, or None if the broker must keep them.
 
     :param rows: the client's listed connections. The broker keeps those that a later one has replaced.
@@ -54,7 +54,7 @@ def choose_connection(rows: t.Sequence[Row], latest: Row, is_responsive: bool) -
 
 
 def choose_offsets_after_failure(
-    current: t.Mapping[str, int], at_departure: t.Mapping[str, int] | None
+    current: Mapping[str, int], at_departure: Mapping[str, int] | None
 ) -> dict[str, int]:
     """Return the position before a failed delivery, by shard. The client may have got messages since.
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable
 
 from ...server.engine_role import ROLE, Registration
 
@@ -14,6 +14,6 @@ def has_role(member: Registration) -> bool:
     return sorted(member.roles) == [ROLE, "meta"]
 
 
-def has_broker_with_engine(nodes: t.Iterable[Registration]) -> bool:
+def has_broker_with_engine(nodes: Iterable[Registration]) -> bool:
     """Return whether a broker can store topics. Otherwise, a member that must create a system topic exits."""
     return any({"broker", ROLE} <= set(node.roles) for node in nodes)

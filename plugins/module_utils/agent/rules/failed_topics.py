@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 import typing as t
+from collections.abc import Iterable
 
 MAX_BYTES = 1 << 20  # both totals come long before this position
 _CALLS = b"\n# TYPE grpc_client_call_duration_ms "
@@ -25,7 +26,7 @@ class Totals(t.NamedTuple):
     created_shards: int
 
 
-def parse_totals(chunks: t.Iterable[bytes]) -> Totals | None:
+def parse_totals(chunks: Iterable[bytes]) -> Totals | None:
     """Read the start of the server's metrics. Return None if the server does not have these totals.
 
     A client can forge lines, because the server does not escape topic names and client IDs. But the server

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Callable, Iterable
 
 from ...server.log_hold import HoldLimits
 from .raft_status import Status, get_applied
@@ -23,7 +23,7 @@ def is_requested(value: str, unix_seconds: float) -> bool:
 class Hold:
     """The state of one raft group's hold."""
 
-    def __init__(self, group: str, limits: HoldLimits, log: t.Callable[[str], None]) -> None:
+    def __init__(self, group: str, limits: HoldLimits, log: Callable[[str], None]) -> None:
         self.group, self._limits, self._log = group, limits, log
         self.has_answered = False  # True once the server has reported the group
         self.is_ended = False  # if True, no build waits
@@ -66,7 +66,7 @@ class Hold:
         self._unchecked_turns = 0
         return False
 
-    def compare(self, own: Status, peers: t.Iterable[Status], expected: int, now: float) -> None:
+    def compare(self, own: Status, peers: Iterable[Status], expected: int, now: float) -> None:
         """Keep the log unless the expected number of peers has caught up."""
         self._unchecked_turns = 0
         applied, purged = own[self.group].applied or 0, own[self.group].purged or 0

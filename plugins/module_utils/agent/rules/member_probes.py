@@ -4,12 +4,12 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Collection, Iterable, Mapping
 
 from .raft_status import Status, get_applied, get_own_id, list_peers
 
 
-def find_targets(own: Status, peers: t.Iterable[Status]) -> dict[str, int]:
+def find_targets(own: Status, peers: Iterable[Status]) -> dict[str, int]:
     """Return the highest index that a peer has applied, by raft group.
 
     A peer counts for a group only if it lists this member there, because no other peer sends entries.
@@ -22,7 +22,7 @@ def find_targets(own: Status, peers: t.Iterable[Status]) -> dict[str, int]:
     return targets
 
 
-def explain_lag(own: Status, targets: t.Mapping[str, int], earlier: Status | None) -> str:
+def explain_lag(own: Status, targets: Mapping[str, int], earlier: Status | None) -> str:
     """Return how the member lags; empty if it does not.
 
     :param earlier: the status since which the member only has to make progress, because load alone causes
@@ -37,6 +37,6 @@ def explain_lag(own: Status, targets: t.Mapping[str, int], earlier: Status | Non
     return ""
 
 
-def may_block_later_pod(own: Status, answering: t.Collection[int]) -> bool:
+def may_block_later_pod(own: Status, answering: Collection[int]) -> bool:
     """Return whether the StatefulSet may be waiting for this pod before it creates a later one."""
     return any(node > (get_own_id(own) or 0) and node not in answering for node in list_peers(own))

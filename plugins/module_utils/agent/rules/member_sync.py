@@ -10,14 +10,14 @@ just gets them again.
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Mapping
 
 from .raft_status import Status
 
 PEER_SECONDS = 45.0  # a voter that has not answered by then counts as down
 
 
-def explain_wait(own_id: int, stored: Status, peers: t.Mapping[int, Status], waited_seconds: float) -> str:
+def explain_wait(own_id: int, stored: Status, peers: Mapping[int, Status], waited_seconds: float) -> str:
     """Return why the member must not start yet; empty if it may.
 
     :param stored: the raft status on the member's volume.

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable, Iterator
 
 from ...server.consumer_offsets import SHARE_PREFIX, Group, build_group
 
@@ -21,8 +22,8 @@ class OffsetQuery(t.NamedTuple):
 
 
 def list_queries(
-    tenant: str, client_id: str, topic_filter: str, first_levels: t.Iterable[str]
-) -> t.Iterator[OffsetQuery]:
+    tenant: str, client_id: str, topic_filter: str, first_levels: Iterable[str]
+) -> Iterator[OffsetQuery]:
     """Yield the queries of a subscription. ``first_levels`` are those of all topics."""
     start = build_group(tenant, client_id, topic_filter, "").name
     if topic_filter.startswith(SHARE_PREFIX):  # one group reads all topics

@@ -5,11 +5,12 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping
 
 from ...server.metrics import RaftGroupView
 
 METADATA, DATA, OFFSET = "metadata_0", "data_0", "offset_0"
-Status: t.TypeAlias = t.Mapping[str, RaftGroupView]  # by raft group; empty if the member has not answered
+Status: t.TypeAlias = Mapping[str, RaftGroupView]  # by raft group; empty if the member has not answered
 
 
 def get_own_id(status: Status) -> int | None:

@@ -5,13 +5,14 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable, Mapping
 
 from ...server.missing_records import has_only_offsets
 from ..settings import PROFILE
 from .raft_status import Status, get_log_ends, get_own_id
 
 KEPT_ENTRIES = PROFILE.raft_snapshots.lag_threshold_entries
-Indexes: t.TypeAlias = t.Mapping[str, int]  # by raft group
+Indexes: t.TypeAlias = Mapping[str, int]  # by raft group
 
 # Members that are missing records take turns by their id, so that they never all stop or start at once. The
 # broker reads from the lowest id that answers, so that member stops first and starts last.
@@ -35,7 +36,7 @@ def find_installed_snapshots(own: Status, checked: Indexes) -> dict[str, int]:
     return installed
 
 
-def find_purged_entries(log_ends: Indexes, peers: t.Iterable[Status]) -> dict[str, int]:
+def find_purged_entries(log_ends: Indexes, peers: Iterable[Status]) -> dict[str, int]:
     """Return the last purged index of each leader that no longer has the entries after these log ends."""
     return {
         group: view.purged
@@ -46,7 +47,7 @@ def find_purged_entries(log_ends: Indexes, peers: t.Iterable[Status]) -> dict[st
     }
 
 
-def have_quorum(peers: t.Mapping[int, Status]) -> bool:
+def have_quorum(peers: Mapping[int, Status]) -> bool:
     """Return whether these members are a majority in every raft group, with or without a leader."""
     views = [(group, view) for peer in peers.values() for group, view in peer.items() if view.voters]
     return bool(views) and all(
@@ -56,7 +57,7 @@ def have_quorum(peers: t.Mapping[int, Status]) -> bool:
     )
 
 
-def may_stop(own: Status, peers: t.Mapping[int, Status]) -> bool:
+def may_stop(own: Status, peers: Mapping[int, Status]) -> bool:
     """Return whether the others have a quorum, also after a damaged member with a lower id has stopped."""
 
     def is_damaged(peer: Status) -> bool:
@@ -77,11 +78,11 @@ def _is_voter(own: Status) -> bool:
     return all(view.voters and all(view.id in voters for voters in view.voters) for view in own.values())
 
 
-def compute_stop_delay(own_id: int, peer_ids: t.Iterable[int]) -> float:
+def compute_stop_delay(own_id: int, peer_ids: Iterable[int]) -> float:
     """Return for how many seconds the others must have had a quorum before the member stops."""
     return STOP_TURN_SECONDS * sum(node < own_id for node in peer_ids)
 
 
-def compute_start_delay(own_id: int, peer_ids: t.Iterable[int]) -> float:
+def compute_start_delay(own_id: int, peer_ids: Iterable[int]) -> float:
     """Return for how many seconds the others must have had no quorum before the member starts."""
     return NO_QUORUM_SECONDS + START_TURN_SECONDS * sum(node > own_id for node in peer_ids)

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable, Iterator
 
 from ...server.admin_lists import Row
 from ...server.client_events import SUBSCRIBED, UNSUBSCRIBED, Event
@@ -35,7 +35,7 @@ def _get_names(subscription: Row | Subscription) -> tuple[str, str]:
 class PersistentSessions:
     """The stored sessions that outlast their connections."""
 
-    def __init__(self, sessions: t.Iterable[Session]) -> None:
+    def __init__(self, sessions: Iterable[Session]) -> None:
         self._created_at = {
             hash((each.tenant, each.client_id)): each.created_at for each in sessions if each.expiry_seconds
         }
@@ -50,14 +50,14 @@ class PersistentSessions:
 class LateChanges:
     """What clients have changed since the copy of the broker's subscriptions was made."""
 
-    def __init__(self, events: t.Iterable[Event], copied_at_ms: int) -> None:
+    def __init__(self, events: Iterable[Event], copied_at_ms: int) -> None:
         """Take the events since the copy, the latest first."""
         self._copied_at_ms = copied_at_ms
         late = [each for each in events if each.kind in (SUBSCRIBED, UNSUBSCRIBED)]
         late.sort(key=lambda each: each.time_ms, reverse=True)
         self._last_events = {hash((each.client_id, each.subject)): each for each in reversed(late)}
 
-    def apply(self, copy: t.Iterable[Row]) -> t.Iterator[tuple[Row, int]]:
+    def apply(self, copy: Iterable[Row]) -> Iterator[tuple[Row, int]]:
         """Yield the broker's subscriptions at its stop, each with a time at which it existed."""
         for row in copy:
             if compute_key(row) not in self._last_events:

@@ -9,6 +9,7 @@ with additional shards therefore keeps their messages available.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Collection, Container, Hashable, Iterable
 
 MAX_FAULTS = 2000  # further faults wait for a later round
 
@@ -16,10 +17,10 @@ ShardNames: t.TypeAlias = tuple[str, ...]  # the shards of the broker's record, 
 
 
 def list_shards_to_read(
-    stored: t.Collection[str],
+    stored: Collection[str],
     in_memory: ShardNames,
-    with_messages: t.Iterable[str],
-    existing: t.Container[str],
+    with_messages: Iterable[str],
+    existing: Container[str],
 ) -> list[str]:
     """Return the shards that the broker must read in addition to the stored record's.
 
@@ -30,7 +31,7 @@ def list_shards_to_read(
     return sorted(name for name in {*in_memory, *with_messages} if name in existing and name not in stored)
 
 
-def is_read_in_order(in_memory: ShardNames, stored: t.Container[str]) -> bool:
+def is_read_in_order(in_memory: ShardNames, stored: Container[str]) -> bool:
     """Return whether the broker reads the additional shards first, because their messages are older."""
     return not in_memory or in_memory[-1] in stored
 
@@ -48,7 +49,7 @@ class Waits:
         """Forget the faults that the last round has not seen."""
         self._earlier, self._current, self.is_waiting = self._current, {}, False
 
-    def is_due(self, fault: t.Hashable, now: float) -> bool:
+    def is_due(self, fault: Hashable, now: float) -> bool:
         """Record a fault, and return whether it has lasted long enough for a repair."""
         if len(self._current) >= MAX_FAULTS:
             self.is_waiting = True

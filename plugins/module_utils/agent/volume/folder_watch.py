@@ -10,7 +10,7 @@ import os
 import signal
 import struct
 import threading
-import typing as t
+from collections.abc import Callable, Iterator
 
 POLL_SECONDS = 0.1  # where the folder cannot be watched
 _SIGNAL = signal.SIGURG  # ignored by every thread that does not wait for it
@@ -18,7 +18,7 @@ _F_SETOWN_EX, _F_OWNER_TID = 15, 0
 
 
 @contextlib.contextmanager
-def watch_folder(folder: str) -> t.Iterator[t.Callable[[float], object]]:
+def watch_folder(folder: str) -> Iterator[Callable[[float], object]]:
     """Yield a function that sleeps for at most some seconds, and not at all after a change in this block.
 
     The function may return without a change. That is the rule if the folder is missing, or under gVisor.

@@ -10,8 +10,8 @@ from __future__ import annotations
 
 import contextlib
 import itertools
-import typing as t
 import zlib
+from collections.abc import Iterator
 
 from ...server import consumer_offsets, mqtt_records
 from ...server.consumer_offsets import SHARE_PREFIX, Group
@@ -45,7 +45,7 @@ def move_offsets(duty: Duty, leaders: Leaders, ends: ShardEnds) -> None:
     duty.log(f"moved {duty.counters['offsets_moved']} consumer offset(s) back to the last stored message")
 
 
-def _list_all_queries(member: Endpoint, first_levels: set[str]) -> t.Iterator[OffsetQuery]:
+def _list_all_queries(member: Endpoint, first_levels: set[str]) -> Iterator[OffsetQuery]:
     # The queries can outlast a list's timeout, so they use a copy of the list. Compression keeps it small.
     batches, shared = list[bytes](), set[OffsetQuery]()
     records = member.stream(mqtt_records.build_request("ListSubscribe"))

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import contextlib
-import typing as t
+from collections.abc import Iterator
 
 from ...server import shards
 from ...server.broker_volume import BROKER_ID
@@ -14,7 +14,7 @@ from ...server.shards import OffsetRange
 from ..grpc import LIST_TIMEOUT_SECONDS, CallFailed, Endpoint
 
 
-def list_segments(member: Endpoint) -> t.Iterator[tuple[str, bytes]]:
+def list_segments(member: Endpoint) -> Iterator[tuple[str, bytes]]:
     """Yield the name and the record of each first segment whose only replica is the broker."""
     for record in member.stream(shards.LIST_SEGMENTS):
         with contextlib.suppress(MalformedReply):  # a record of an unknown format is left alone
@@ -23,7 +23,7 @@ def list_segments(member: Endpoint) -> t.Iterator[tuple[str, bytes]]:
                 yield name, record
 
 
-def list_shards(member: Endpoint) -> t.Iterator[tuple[str, str, bytes]]:
+def list_shards(member: Endpoint) -> Iterator[tuple[str, str, bytes]]:
     """Yield the name, the topic and the record of each shard that is stored in RocksDB."""
     for record in member.stream(shards.LIST_SHARDS):
         with contextlib.suppress(MalformedReply):

@@ -8,6 +8,7 @@ import contextlib
 import os
 import signal
 import typing as t
+from collections.abc import Callable
 
 from ..duty import Duty, Refusal
 from ..processes import start_process
@@ -17,9 +18,7 @@ T = t.TypeVar("T")
 PORT_OFFSET = 4000  # the members' updates must not reach this server
 
 
-def run_with_private_server(
-    duty: Duty, attempt: t.Callable[[int], T], keys: dict[str, str] | None = None
-) -> T:
+def run_with_private_server(duty: Duty, attempt: Callable[[int], T], keys: dict[str, str] | None = None) -> T:
     """Start the server, repeat a function of its gRPC port until no call fails, and kill the server.
 
     :param keys: further values for the keys of the configuration file.

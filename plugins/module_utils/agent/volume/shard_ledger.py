@@ -9,6 +9,7 @@ import contextlib
 import pathlib
 import typing as t
 from array import array
+from collections.abc import Iterable
 from hashlib import blake2b
 
 DIGEST_BYTES = 8
@@ -48,7 +49,7 @@ class ShardLedger:
             data = file.read(MAX_BYTES)
         return Digests(data)
 
-    def write(self, names: t.Iterable[str], mode: t.Literal["wb", "ab"]) -> None:
+    def write(self, names: Iterable[str], mode: t.Literal["wb", "ab"]) -> None:
         """Replace the entries, or append to them."""
         with contextlib.suppress(OSError), self._path.open(mode) as file:
             file.truncate(file.tell() - file.tell() % DIGEST_BYTES)  # a write may have been cut short

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping
 
 from ..errors import Refused
 from ..redact import format_safe_excerpt
@@ -17,7 +18,7 @@ MAX_LARGE_SIZE = 32 * MIB
 HINT = "Check that the value is not the content of a wrong file, and make the value smaller."
 
 
-def check_sizes(values: t.Mapping[str, t.Any], noun: str) -> list[Refused]:
+def check_sizes(values: Mapping[str, t.Any], noun: str) -> list[Refused]:
     """Return an error for each value that is too large. No error shows a value.
 
     :param noun: what the messages call a name, such as ``variable``.
@@ -39,7 +40,7 @@ def _is_larger_than(value: object, limit: int) -> bool:
         item = pending.pop()
         if isinstance(item, (str, bytes)):
             size += len(item)
-        elif isinstance(item, t.Mapping):
+        elif isinstance(item, Mapping):
             size += 4 * len(item)  # about what an entry's punctuation takes
             pending += [*item.keys(), *item.values()]
         elif isinstance(item, (list, tuple)):

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import math
 import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
 from ...base.errors import Refused, Unreachable
@@ -44,7 +45,7 @@ class Rewind(t.NamedTuple):
     write: GrpcCall
 
 
-def plan_rewinds(ctx: ModuleContext, members: Members, pod_by_id: t.Mapping[int, str]) -> list[GrpcCall]:
+def plan_rewinds(ctx: ModuleContext, members: Members, pod_by_id: Mapping[int, str]) -> list[GrpcCall]:
     """Return the writes that move each such offset on these nodes to the end of its shard.
 
     The broker must be stopped for the writes, because it caches offsets.
@@ -62,7 +63,7 @@ def plan_rewinds(ctx: ModuleContext, members: Members, pod_by_id: t.Mapping[int,
 
 
 def sample_topics_past_end(
-    members: Members, broker_name: str, listed: t.Sequence[Shard] | None = None
+    members: Members, broker_name: str, listed: Sequence[Shard] | None = None
 ) -> list[str]:
     """Return the running broker's topics in which an offset is past the end, from a fixed sample of offsets.
 
@@ -74,7 +75,7 @@ def sample_topics_past_end(
     return sorted({each.topic for each in found})
 
 
-def list_shortened_topics(mqtt: MqttClient, broker_pod: str, expected_ends: t.Mapping[str, int]) -> list[str]:
+def list_shortened_topics(mqtt: MqttClient, broker_pod: str, expected_ends: Mapping[str, int]) -> list[str]:
     """Return the topics whose shards end earlier than expected. ``expected_ends`` is by the shard's name."""
     shortened = []
     for shard in list_shards(mqtt):
@@ -87,9 +88,9 @@ def list_shortened_topics(mqtt: MqttClient, broker_pod: str, expected_ends: t.Ma
 
 def _find_past_end(
     members: Members,
-    pod_by_id: t.Mapping[int, str],
+    pod_by_id: Mapping[int, str],
     is_sample: bool = False,
-    listed: t.Sequence[Shard] | None = None,
+    listed: Sequence[Shard] | None = None,
 ) -> list[Rewind]:
     """Read the offsets, and then the ends. In the other order, a subscriber could pass an end meanwhile.
 
@@ -119,7 +120,7 @@ def _find_past_end(
             return stored.end
         return 0 if shard.leader == BROKER_ID and not is_sample else UNKNOWN_END
 
-    def select(items: t.Iterable[T]) -> list[T]:
+    def select(items: Iterable[T]) -> list[T]:
         return _spread_sample(items) if is_sample else list(items)
 
     topics = {shard.topic for shard in shards.values()}
@@ -137,7 +138,7 @@ def _find_past_end(
     ]
 
 
-def _spread_sample(items: t.Iterable[T]) -> list[T]:
+def _spread_sample(items: Iterable[T]) -> list[T]:
     """Return the same evenly spaced items in every run, so that a repair finds what ``status`` found."""
     ordered = sorted(items, key=repr)
     return ordered[:: math.ceil(len(ordered) / SAMPLE_SIZE) or 1]

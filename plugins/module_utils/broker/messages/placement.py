@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
+from collections.abc import Sequence
 
 from ...base.errors import Refused, Unreachable
 from ...engine.context import ModuleContext
@@ -23,9 +24,9 @@ from . import topics
 class PlacementPlan(t.NamedTuple):
     """The changes to the members' records. Each of them is safe to repeat."""
 
-    lines: t.Sequence[str] = ()
-    writes: t.Sequence[GrpcCall] = ()
-    empty_topics: t.Sequence[Topic] = ()  # to delete, so that the starting broker creates them on itself
+    lines: Sequence[str] = ()
+    writes: Sequence[GrpcCall] = ()
+    empty_topics: Sequence[Topic] = ()  # to delete, so that the starting broker creates them on itself
     is_before_first_broker: bool = False
 
     def carry_out(self, ctx: ModuleContext, members: Members) -> None:

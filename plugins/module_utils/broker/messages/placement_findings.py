@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Collection, Mapping, Sequence
 
 from ...cluster.model import Reason
 from ...server.engine_role import SYSTEM_TOPICS
@@ -24,7 +24,7 @@ RESTART_HINT = (
 )
 
 
-def check_topics(shards: t.Sequence[Shard], pod_by_id: t.Mapping[int, str], hint: str) -> list[Reason]:
+def check_topics(shards: Sequence[Shard], pod_by_id: Mapping[int, str], hint: str) -> list[Reason]:
     """Return a warning if a member has the only copy of a topic."""
     found = [
         each
@@ -43,7 +43,7 @@ def check_topics(shards: t.Sequence[Shard], pod_by_id: t.Mapping[int, str], hint
     return [Reason("messages_on_members", text, hint=hint)] if found else []
 
 
-def check_roles(engine_pods: t.Sequence[str]) -> list[Reason]:
+def check_roles(engine_pods: Sequence[str]) -> list[Reason]:
     """Return a warning if members with the duty ``engine-role`` are still registered as storage engines."""
     text = (
         f"New MQTT topics can be stored on {', '.join(engine_pods)}, because the agent in the pod"
@@ -53,7 +53,7 @@ def check_roles(engine_pods: t.Sequence[str]) -> list[Reason]:
     return [Reason("messages_on_members", text, hint=hint)] if engine_pods else []
 
 
-def check_unusable_topics(names: t.Collection[str], is_repaired: bool, can_get_repair: bool) -> list[Reason]:
+def check_unusable_topics(names: Collection[str], is_repaired: bool, can_get_repair: bool) -> list[Reason]:
     """Return a warning that names the topics without a shard.
 
     :param is_repaired: the broker's agent repairs them.
@@ -79,7 +79,7 @@ def check_unusable_topics(names: t.Collection[str], is_repaired: bool, can_get_r
     return [Reason("topic_unusable", text, hint=hint)] if names else []
 
 
-def check_system_topics(shards: t.Sequence[Shard]) -> list[Reason]:
+def check_system_topics(shards: Sequence[Shard]) -> list[Reason]:
     """Return a warning if a system topic is missing. The broker creates these only when it starts."""
     missing = SYSTEM_TOPICS - {each.topic for each in shards}
     text = f"The broker must be restarted, because these system topics are missing: {format_topics(missing)}."

@@ -10,7 +10,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import secrets
-import typing as t
+from collections.abc import Iterator
 
 from ...base.aliases import Object
 from ...base.errors import PcError, Refused
@@ -143,7 +143,7 @@ def _write(ctx: ModuleContext, members: Members, sequences: list[list[GrpcCall]]
 
 
 @contextlib.contextmanager
-def _warn_on_error(ctx: ModuleContext) -> t.Iterator[None]:
+def _warn_on_error(ctx: ModuleContext) -> Iterator[None]:
     try:
         yield
     except PcError as error:

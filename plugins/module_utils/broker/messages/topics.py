@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable
+from collections.abc import Set as AbstractSet
 
 from ...base.errors import Refused, TimedOut
 from ...base.run_guard import sleep
@@ -34,7 +35,7 @@ def list_shards(mqtt: MqttClient) -> list[Shard]:
     )
 
 
-def list_unusable_topics(mqtt: MqttClient, shards: t.Iterable[Shard]) -> list[str]:
+def list_unusable_topics(mqtt: MqttClient, shards: Iterable[Shard]) -> list[str]:
     """Return the names of the topics that have no shard, and are not just being created.
 
     :param shards: an earlier reading. The shards are read again only if that one lacks an older topic's.
@@ -50,14 +51,14 @@ def list_unusable_topics(mqtt: MqttClient, shards: t.Iterable[Shard]) -> list[st
     return sorted(topic.name for topic in suspects)
 
 
-def _find_topics_without_shard(topics: t.Iterable[Topic], shards: t.Iterable[Shard]) -> set[Topic]:
+def _find_topics_without_shard(topics: Iterable[Topic], shards: Iterable[Shard]) -> set[Topic]:
     """Return the topics of which a shard is missing, except the client probe's and those being deleted."""
     names = {shard.name for shard in shards}
     needed = (topic for topic in topics if not topic.is_being_deleted and topic.name not in PROBE_TOPICS)
     return {topic for topic in needed if not topic.shard_names <= names}
 
 
-def list_topics_stored_only_on(members: Members, node_ids: t.AbstractSet[int]) -> list[Topic]:
+def list_topics_stored_only_on(members: Members, node_ids: AbstractSet[int]) -> list[Topic]:
     """Return the topics that no other node stores, except those that are being deleted."""
     nodes_by_topic_id: dict[str, set[int]] = {}
     for shard in list_shards(members.mqtt):
@@ -68,13 +69,13 @@ def list_topics_stored_only_on(members: Members, node_ids: t.AbstractSet[int]) -
     ]
 
 
-def delete_topics(members: Members, topics: t.Iterable[Topic]) -> None:
+def delete_topics(members: Members, topics: Iterable[Topic]) -> None:
     """Start to delete these topics. The server finishes only while all registered nodes run."""
     for topic in topics:
         members.mqtt.write(mqtt_records.build_request("DeleteTopic", topic.tenant, topic.name))
 
 
-def unregister_with_topics(members: Members, node_ids: t.AbstractSet[int]) -> None:
+def unregister_with_topics(members: Members, node_ids: AbstractSet[int]) -> None:
     """Unregister stopped brokers. Delete the topics that only they store, which would refuse messages."""
     delete_topics(members, list_topics_stored_only_on(members, node_ids))
     for node_id in node_ids:

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Collection, Iterable
 
 from ...backups.freshness import check_recent_backup
 from ...base.aliases import Object
@@ -27,7 +27,7 @@ def list_broker_protections(broker: Broker | None, retention_seconds: int) -> li
 
 
 def approve_image(
-    trial: ImageTrial, members: Object, protections: t.Iterable[str], member_images: t.Collection[str] = ()
+    trial: ImageTrial, members: Object, protections: Iterable[str], member_images: Collection[str] = ()
 ) -> tuple[Object, list[str]]:
     """Carry out a trial. Return the members' StatefulSet with its result, and the lines for the plan.
 

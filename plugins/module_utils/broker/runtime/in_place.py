@@ -12,6 +12,7 @@ from __future__ import annotations
 import contextlib
 import time
 import typing as t
+from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
@@ -38,7 +39,7 @@ class PodPlan(t.NamedTuple):
 
     needs_start: bool = False
     is_in_place: bool = False
-    lines: t.Sequence[str] = ()
+    lines: Sequence[str] = ()
 
 
 def plan_pod(ctx: ModuleContext, current: Broker | None, desired: Broker, may_resize: bool) -> PodPlan:

@@ -12,6 +12,7 @@ from __future__ import annotations
 import contextlib
 import datetime
 import typing as t
+from collections.abc import Iterator, Sequence
 
 from ...base.aliases import Object
 from ...base.errors import PcError, Refused, end_sentence, raise_first
@@ -75,7 +76,7 @@ def describe_new_agent(broker: Broker | None) -> list[str]:
 
 
 def check_new_pod(
-    ctx: ModuleContext, current: Broker | None, desired: Broker, planned: t.Sequence[Object] = ()
+    ctx: ModuleContext, current: Broker | None, desired: Broker, planned: Sequence[Object] = ()
 ) -> FitCheck:
     """Check that a working broker's new pod can start, and return the check of the nodes to carry out.
 
@@ -264,7 +265,7 @@ class _DueStart(BrokerOperation):
 
 
 @contextlib.contextmanager
-def scale_up_on_error(ctx: ModuleContext, members: Members, prepared: PreparedStart) -> t.Iterator[None]:
+def scale_up_on_error(ctx: ModuleContext, members: Members, prepared: PreparedStart) -> Iterator[None]:
     """Let Kubernetes start the broker if the block fails. The restart stays due for the next run."""
     try:
         yield
@@ -277,7 +278,7 @@ def scale_up_on_error(ctx: ModuleContext, members: Members, prepared: PreparedSt
 
 
 @contextlib.contextmanager
-def _report_outage_on_error() -> t.Iterator[None]:
+def _report_outage_on_error() -> Iterator[None]:
     try:
         yield
     except PcError as error:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import re
 import typing as t
+from collections.abc import Sequence
 from dataclasses import replace
 
 from ...base.errors import Refused
@@ -34,7 +35,7 @@ class Precautions(t.NamedTuple):
     desired: Broker
     files_to_test: ServerFiles | None = None
     files_to_save: ServerFiles | None = None
-    changes: t.Sequence[str] = ()  # what the trial tests
+    changes: Sequence[str] = ()  # what the trial tests
 
     def describe(self) -> list[str]:
         """Return the plan lines."""

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import time
 import typing as t
+from collections.abc import Callable
 from dataclasses import replace
 
 from ...base.errors import Refused, retry_on_conflict
@@ -73,7 +74,7 @@ class GrowthPlan(t.NamedTuple):
         patch_statefulset(ctx.kube, broker, growth_rules.build_size_record(pvc), {})
         return lines
 
-    def _resize(self, ctx: ModuleContext, choose_node_timeout: t.Callable[[Pvc], float]) -> Pvc:
+    def _resize(self, ctx: ModuleContext, choose_node_timeout: Callable[[Pvc], float]) -> Pvc:
         """Request the size. Return the PVC once it has grown, or has waited that long for its node."""
         retry_on_conflict(lambda: _request_size(ctx, self._require_pvc(ctx), self.size))
         first_seen: dict[tuple[Resize, str], float] = {}

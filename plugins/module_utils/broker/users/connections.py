@@ -9,6 +9,7 @@ import string
 import time
 import typing as t
 from collections import deque
+from collections.abc import Callable, Collection, Iterator
 from dataclasses import dataclass
 from urllib.parse import urlencode
 
@@ -67,10 +68,10 @@ class _ClientRow:
 
 
 # Returns the number of all connections, and some of those whose client ID contains the text.
-ListPage: t.TypeAlias = t.Callable[[str], tuple[int, list[Connection]]]
+ListPage: t.TypeAlias = Callable[[str], tuple[int, list[Connection]]]
 
 
-def find_connected_users(members: Members, broker_name: str, names: t.Collection[str]) -> set[str]:
+def find_connected_users(members: Members, broker_name: str, names: Collection[str]) -> set[str]:
     """Return those of the users that may have a connection.
 
     :raises NoAnswer: that is unknown.
@@ -93,7 +94,7 @@ def find_connected_users(members: Members, broker_name: str, names: t.Collection
     return connected.intersection(names)
 
 
-def iter_connections(list_page: ListPage) -> t.Iterator[Connection]:
+def iter_connections(list_page: ListPage) -> Iterator[Connection]:
     """Yield every connection that lasts for the whole search, and possibly others.
 
     Beyond one page, the search filters by ever longer beginnings of the client IDs. It then reads the same

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Collection
 
 from ...cluster.managed_broker import find_managed_broker
 from ...engine.context import ModuleContext
@@ -13,7 +13,7 @@ from ..runtime import lifecycle
 from .revocation import explain_restart
 
 
-def describe_restart(ctx: ModuleContext, members: Members, revoked: t.Collection[str]) -> list[str]:
+def describe_restart(ctx: ModuleContext, members: Members, revoked: Collection[str]) -> list[str]:
     """Return a plan line if the broker will restart when these users' credentials are revoked."""
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
     if not (broker and broker.is_ready):

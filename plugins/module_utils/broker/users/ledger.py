@@ -10,7 +10,7 @@ cluster's users.
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Container
 
 from ...records.mqtt import Ledger, Users
 from ...server.mqtt_records import User
@@ -18,7 +18,7 @@ from ...server.mqtt_records import User
 CLOCK_MARGIN_SECONDS = 5  # the server's HTTP API dates a user by the clock of the broker's node
 
 
-def correct_users(ledger: Ledger, stored: Users, reserved: t.Container[str]) -> dict[str, User]:
+def correct_users(ledger: Ledger, stored: Users, reserved: Container[str]) -> dict[str, User]:
     """Return the stored users without the removed ones, and with the passwords that have replaced theirs.
 
     :param reserved: the superusers. A server would create a missing one again, with its first password.

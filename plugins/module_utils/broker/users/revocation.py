@@ -10,7 +10,7 @@ withdrawn once the broker has shown that it rejects the credentials, and that no
 from __future__ import annotations
 
 import contextlib
-import typing as t
+from collections.abc import Collection, Iterator
 
 from ...base.run_guard import sleep
 from ...base.wait import describe_wait
@@ -26,7 +26,7 @@ CACHE_SECONDS = 10
 LOGIN_SECONDS = 1  # the broker lists a client only some time after it has checked the password
 
 
-def explain_restart(members: Members, broker: Broker | None, names: t.Collection[str]) -> str:
+def explain_restart(members: Members, broker: Broker | None, names: Collection[str]) -> str:
     """Return a clause that says why revoking these users needs a restart; empty if it does not."""
     if not (names and broker and broker.pod):
         return ""
@@ -38,7 +38,7 @@ def explain_restart(members: Members, broker: Broker | None, names: t.Collection
 
 
 @contextlib.contextmanager
-def revoke(ctx: ModuleContext, members: Members, names: t.Collection[str]) -> t.Iterator[None]:
+def revoke(ctx: ModuleContext, members: Members, names: Collection[str]) -> Iterator[None]:
     """Let the block revoke these users' credentials. Afterwards, a restart is due if it is needed."""
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name) if names else None
     if names and broker is None and members.mqtt.list_brokers():
@@ -58,7 +58,7 @@ def revoke(ctx: ModuleContext, members: Members, names: t.Collection[str]) -> t.
         patch_statefulset(ctx.kube, broker, {RESTART_ANNOTATION: None}, {})
 
 
-def _wait_for_cache(ctx: ModuleContext, members: Members, broker: Broker, names: t.Collection[str]) -> str:
+def _wait_for_cache(ctx: ModuleContext, members: Members, broker: Broker, names: Collection[str]) -> str:
     """Wait until the broker has the members' version of these users. Return a clause if it does not."""
     for _attempt in ctx.waiter.poll(0.5, CACHE_SECONDS):
         stored = {user.name: user.created_at for user in members.mqtt.list_users() if user.tenant == TENANT}

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import base64
-import typing as t
+from collections.abc import Collection
 from dataclasses import dataclass
 from functools import partial
 
@@ -89,7 +89,7 @@ class UserStore:
             else:
                 kube.create(build_secret(cluster, name, {}) | fields)
 
-    def write_users(self, ctx: ModuleContext, desired: Users, revoked: t.Collection[str]) -> None:
+    def write_users(self, ctx: ModuleContext, desired: Users, revoked: Collection[str]) -> None:
         """Make the members store the desired users. The broker's restart can be due afterwards.
 
         :param revoked: the users whose stored credentials become invalid.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import json
 import math
-import typing as t
+from collections.abc import Iterable, Sequence
 from fractions import Fraction
 
 from ...base.aliases import Object
@@ -21,7 +21,7 @@ MIN_CPU_REQUEST = "10m"
 SPARE_POD_COUNT = 2
 
 
-def compute_free_capacity(node: Object, pods: t.Iterable[Object]) -> Amounts:
+def compute_free_capacity(node: Object, pods: Iterable[Object]) -> Amounts:
     """Return the CPU and the memory of a node that these pods have not requested."""
     allocatable, used = node["status"]["allocatable"], [sum_resources(pod, "requests") for pod in pods]
     return {
@@ -37,13 +37,13 @@ def get_requests(template: Object) -> Amounts:
     }
 
 
-def count_fitting_pods(requests: Amounts, free: t.Iterable[Amounts]) -> int:
+def count_fitting_pods(requests: Amounts, free: Iterable[Amounts]) -> int:
     """Return how many pods fit into the nodes' free capacity. ``requests`` must not be empty."""
     return sum(min(node[name] // value for name, value in requests.items()) for node in free)
 
 
 def check_capacity(
-    server: sizing.Server, template: Object, pod_count: int, free: t.Sequence[Amounts]
+    server: sizing.Server, template: Object, pod_count: int, free: Sequence[Amounts]
 ) -> list[Reason]:
     """Return a warning if fewer than ``pod_count`` pods fit.
 
@@ -75,7 +75,7 @@ def check_capacity(
     return [Reason("node_too_small", text, hint=hint)]
 
 
-def _list_scarce_resources(requests: Amounts, free: t.Sequence[Amounts], pod_count: int) -> list[str]:
+def _list_scarce_resources(requests: Amounts, free: Sequence[Amounts], pod_count: int) -> list[str]:
     """Return the resources of which there is too little; all, if only their combination does not fit."""
     scarce = [name for name, value in requests.items() if count_fitting_pods({name: value}, free) < pod_count]
     return sorted(scarce or requests)
@@ -86,7 +86,7 @@ def _subtract_fitting_pods(node: Amounts, requests: Amounts) -> Amounts:
     return {name: value - count * requests.get(name, 0) for name, value in node.items()}
 
 
-def _shrink(requests: Amounts, minimums: Amounts, free: t.Sequence[Amounts], pod_count: int) -> Amounts:
+def _shrink(requests: Amounts, minimums: Amounts, free: Sequence[Amounts], pod_count: int) -> Amounts:
     """Halve the scarce requests until the pods fit, or until those requests are at their minimum."""
     while count_fitting_pods(requests, free) < pod_count:
         halved = {
@@ -104,5 +104,5 @@ def _round_down(name: str, value: Fraction) -> Fraction:
     return math.floor(value / UNITS[name]) * UNITS[name]
 
 
-def _format_amounts(amounts: Amounts, names: t.Iterable[str]) -> str:
+def _format_amounts(amounts: Amounts, names: Iterable[str]) -> str:
     return " and ".join(f"{format_quantity(_round_down(name, amounts[name]))} of {name}" for name in names)

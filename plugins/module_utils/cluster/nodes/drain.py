@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Collection, Iterable, Iterator, Mapping
 
 from ...base.aliases import Object
 from ...base.errors import Refused
@@ -16,9 +17,9 @@ MAX_NODE_NAMES_SHOWN = 3  # per line of output
 class NodeLayout(t.NamedTuple):
     """The Node, pod and PersistentVolume objects that determine where members can run."""
 
-    nodes: t.Mapping[str, Object]
-    pods: t.Mapping[int, Object]  # member pods by ordinal
-    volumes: t.Mapping[int, Object | None]  # the members' PersistentVolumes by ordinal
+    nodes: Mapping[str, Object]
+    pods: Mapping[int, Object]  # member pods by ordinal
+    volumes: Mapping[int, Object | None]  # the members' PersistentVolumes by ordinal
 
 
 class MemberMove(t.NamedTuple):
@@ -31,7 +32,7 @@ class MemberMove(t.NamedTuple):
     volume_location: str = ""  # where a new node could mount the volume, such as "in zone a"
 
 
-def plan_member_moves(layout: NodeLayout, drained_nodes: t.Collection[str]) -> list[MemberMove]:
+def plan_member_moves(layout: NodeLayout, drained_nodes: Collection[str]) -> list[MemberMove]:
     """Return a move for each member on the drained nodes, which are treated as cordoned.
 
     The member with the fewest possible destinations is placed first. Its new node then counts as occupied for
@@ -71,10 +72,10 @@ def plan_member_moves(layout: NodeLayout, drained_nodes: t.Collection[str]) -> l
 def check_drain_preconditions(
     sts_name: str,
     layout: NodeLayout,
-    drained_nodes: t.Iterable[str],
+    drained_nodes: Iterable[str],
     will_cordon: bool,
-    moves: t.Iterable[MemberMove],
-) -> t.Iterator[Refused]:
+    moves: Iterable[MemberMove],
+) -> Iterator[Refused]:
     """Yield a failed precondition for each reason why the members cannot be moved off these nodes.
 
     :param will_cordon: the nodes will be cordoned before the drain.
@@ -132,7 +133,7 @@ def _build_no_destination_error(sts_name: str, move: MemberMove) -> Refused:
     return Refused("nowhere_to_go", f"{message}no other node can access its volume.", hint)
 
 
-def format_move_plan(sts_name: str, moves: t.Iterable[MemberMove]) -> list[str]:
+def format_move_plan(sts_name: str, moves: Iterable[MemberMove]) -> list[str]:
     """Return one plan line for each member that must move."""
     return [
         f"plan: {sts_name}-{move.ordinal} leaves node {move.node} and {describe_destination_nodes(move)}"

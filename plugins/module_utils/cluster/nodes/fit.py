@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from fractions import Fraction
 
 from ...base.aliases import Object
@@ -22,7 +23,7 @@ class Successor(t.NamedTuple):
     pod: Object
     new_pod: Object
     volume: Object | None = None  # the PersistentVolume; None if unknown
-    peer_nodes: t.Sequence[str] = ()
+    peer_nodes: Sequence[str] = ()
 
     @property
     def node_name(self) -> str:
@@ -56,12 +57,12 @@ def is_pod_working(pod: Object) -> bool:
     return "Ready" in get_true_condition_types(pod) and "deletionTimestamp" not in pod["metadata"]
 
 
-def list_candidate_nodes(successor: Successor, nodes: t.Iterable[Object]) -> list[str]:
+def list_candidate_nodes(successor: Successor, nodes: Iterable[Object]) -> list[str]:
     """Return the nodes that the new pod's rules and volume allow, whatever their free capacity."""
     return scheduling.list_schedulable_nodes(successor.new_pod, successor.volume, nodes, successor.peer_nodes)
 
 
-def plan_growth_in_place(successors: t.Sequence[Successor]) -> Placeholder | None:
+def plan_growth_in_place(successors: Sequence[Successor]) -> Placeholder | None:
     """Return the placeholder for what these pods of one node need beyond what they free; None for nothing."""
     first, growth = successors[0], Amounts()
     for each in successors:
@@ -84,10 +85,10 @@ def plan_move(successor: Successor) -> Placeholder:
 
 
 def check_resource_requests_fit_on_a_node(
-    requests: t.Mapping[str, t.Any],
-    all_nodes: t.Iterable[Object],
+    requests: Mapping[str, t.Any],
+    all_nodes: Iterable[Object],
     server: sizing.Server = sizing.MEMBER,
-) -> t.Iterator[Refused]:
+) -> Iterator[Refused]:
     """Yield an error for each resource request that no node could satisfy, even if it were empty."""
     nodes = [node for node in all_nodes if not node["spec"].get("unschedulable")]
     if not nodes:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import contextlib
-import typing as t
+from collections.abc import Collection, Iterable, Mapping
 
 from ...base.aliases import Object
 from ...base.errors import PcError, call_or_return_failure
@@ -24,7 +24,7 @@ def try_list_nodes(kube: Kube) -> tuple[Object, ...] | None:
 
 
 def read_node_layout(
-    kube: Kube, statefulset: Object, observation: Observation, places: t.Collection[str] | None = None
+    kube: Kube, statefulset: Object, observation: Observation, places: Collection[str] | None = None
 ) -> NodeLayout:
     """Read the nodes, and the pods and PersistentVolumes of a StatefulSet's members.
 
@@ -65,11 +65,11 @@ def read_node_layout_without_volumes(kube: Kube, statefulset: Object) -> NodeLay
     return NodeLayout(nodes, pods, {})
 
 
-def _read_member_pods(kube: Kube, statefulset: Object) -> t.Mapping[int, Object]:
+def _read_member_pods(kube: Kube, statefulset: Object) -> Mapping[int, Object]:
     return views.find_owned_pods(
         kube.list_objects("Pod", statefulset["metadata"]["namespace"]).items, statefulset
     )
 
 
-def _index_nodes_by_name(nodes: t.Iterable[Object]) -> dict[str, Object]:
+def _index_nodes_by_name(nodes: Iterable[Object]) -> dict[str, Object]:
     return {node["metadata"]["name"]: node for node in nodes}

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable, Iterator
 
 from ...base.aliases import Object
 from ...base.errors import Refused
@@ -17,7 +18,7 @@ from . import drain, spread
 from .drain import MemberMove, NodeLayout
 
 
-def find_placement_warnings(layout: NodeLayout, statefulset: Object) -> t.Iterator[Reason]:
+def find_placement_warnings(layout: NodeLayout, statefulset: Object) -> Iterator[Reason]:
     """Yield warnings about members that share a node or zone, or that could be scheduled onto one node."""
     replicas = statefulset["spec"]["replicas"]
     colocated = _find_colocated_members(layout)
@@ -167,5 +168,5 @@ def format_outage_impact(sts_name: str, outage: OutageImpact, election_ms: int) 
     ]
 
 
-def _join_with_commas(items: t.Iterable[object]) -> str:
+def _join_with_commas(items: Iterable[object]) -> str:
     return ", ".join(map(str, items))

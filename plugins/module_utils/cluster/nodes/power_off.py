@@ -10,6 +10,7 @@ node that is still running, the taint would make the same server run twice.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Collection, Iterable
 
 from ...base.aliases import Object
 from ...server.metrics import ProbeResult
@@ -39,7 +40,7 @@ class Resident(t.NamedTuple):
     ordinal: int | None = None  # of a member
 
 
-def list_members_on_node(members: t.Iterable[Member], node_name: str) -> list[Resident]:
+def list_members_on_node(members: Iterable[Member], node_name: str) -> list[Resident]:
     """Return the members whose pods are on this node."""
     return [
         Resident(f"member {each.ordinal}", _is_member_responding(each), each.raft_error, each.ordinal)
@@ -77,7 +78,7 @@ def build_wrong_node_reason(node: Object, server: str, pod: Pod | None) -> Reaso
     return Reason("not_its_node", text, hint=hint)
 
 
-def explain_weak_evidence(name: str, residents: t.Collection[Resident]) -> str:
+def explain_weak_evidence(name: str, residents: Collection[Resident]) -> str:
     """Return the plan's warning that a node which seems to be off may still be running."""
     servers = (
         "No server there answers, but a NetworkPolicy that blocks the API server has the same effect."
@@ -91,7 +92,7 @@ def explain_weak_evidence(name: str, residents: t.Collection[Resident]) -> str:
 
 
 def find_sign_of_life(
-    name: str, node: Object | None, residents: t.Iterable[Resident], ordinal: int | None = None
+    name: str, node: Object | None, residents: Iterable[Resident], ordinal: int | None = None
 ) -> Reason | None:
     """Return why the node may still be running; None if it is silent.
 

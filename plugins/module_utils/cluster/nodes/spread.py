@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import collections
 import itertools
-import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 
 from ...base.aliases import Object
 from .. import scheduling
@@ -20,9 +20,7 @@ PREFERRED_AFFINITY_KEY = "preferredDuringSchedulingIgnoredDuringExecution"
 SPREAD_CONSTRAINTS_KEY = "topologySpreadConstraints"
 
 
-def build_spread_constraint(
-    topology_key: str, when_unsatisfiable: str, labels: t.Mapping[str, str]
-) -> Object:
+def build_spread_constraint(topology_key: str, when_unsatisfiable: str, labels: Mapping[str, str]) -> Object:
     """Return a topology spread constraint that spreads the pods evenly over the values of a node label."""
     return {
         "maxSkew": 1,
@@ -32,14 +30,14 @@ def build_spread_constraint(
     }
 
 
-def list_eligible_nodes(template: Object, nodes: t.Sequence[Object]) -> list[Object]:
+def list_eligible_nodes(template: Object, nodes: Sequence[Object]) -> list[Object]:
     """Return the nodes on which the first pod of this template could be scheduled now."""
     names = scheduling.list_schedulable_nodes(template, None, nodes, ())
     return [node for node in nodes if node["metadata"]["name"] in names]
 
 
 def build_initial_spread_constraints(
-    statefulset: Object, nodes: t.Sequence[Object], is_placement_unrestricted: bool
+    statefulset: Object, nodes: Sequence[Object], is_placement_unrestricted: bool
 ) -> list[Object]:
     """Return the topology spread constraints for a new StatefulSet.
 
@@ -64,7 +62,7 @@ def build_initial_spread_constraints(
     ]
 
 
-def extract_own_spread_constraints(pod_spec: Object, labels: t.Mapping[str, str]) -> list[Object]:
+def extract_own_spread_constraints(pod_spec: Object, labels: Mapping[str, str]) -> list[Object]:
     """Return the pod spec's topology spread constraints that look like the ones this collection creates.
 
     If none of them spreads the pods across nodes, return a single soft constraint that does so instead.
@@ -83,7 +81,7 @@ def extract_own_spread_constraints(pod_spec: Object, labels: t.Mapping[str, str]
     )
 
 
-def apply_spread_option(constraints: t.Sequence[Object], spread: str) -> list[Object]:
+def apply_spread_option(constraints: Sequence[Object], spread: str) -> list[Object]:
     """Return the constraints, adjusted to the ``spread`` option.
 
     ``ScheduleAnyway`` makes all constraints soft. ``DoNotSchedule`` makes only the one across nodes hard.
@@ -120,9 +118,7 @@ def relax_spread_constraints(pod_spec: Object) -> Object:
     return {**pod_spec, SPREAD_CONSTRAINTS_KEY: constraints} if constraints else pod_spec
 
 
-def can_keep_hard_constraints(
-    template: Object, nodes: t.Sequence[Object], volumes: t.Sequence[Object]
-) -> bool:
+def can_keep_hard_constraints(template: Object, nodes: Sequence[Object], volumes: Sequence[Object]) -> bool:
     """Return whether members on these PersistentVolumes fit the constraints that have ``minDomains``.
 
     As for a new cluster, there must be more nodes (or zones) than members. The scheduler places one pod at a
@@ -146,14 +142,14 @@ def can_keep_hard_constraints(
     return True
 
 
-def _list_domains(nodes: t.Iterable[Object], topology_key: str) -> frozenset[str]:
+def _list_domains(nodes: Iterable[Object], topology_key: str) -> frozenset[str]:
     return frozenset(
         filter(None, ((node["metadata"].get("labels") or {}).get(topology_key) for node in nodes))
     )
 
 
 def assign_preferred_nodes(
-    template: Object, nodes: t.Sequence[Object], ordinals: t.Sequence[int]
+    template: Object, nodes: Sequence[Object], ordinals: Sequence[int]
 ) -> dict[int, Object]:
     """Return a node affinity for each ordinal, so that the volumes are spread over zones and nodes.
 
@@ -183,7 +179,7 @@ def assign_preferred_nodes(
 
 
 def build_preferred_anti_affinity(
-    selector: Object, topology_keys: t.Sequence[str] = (ZONE_LABEL, HOSTNAME_LABEL)
+    selector: Object, topology_keys: Sequence[str] = (ZONE_LABEL, HOSTNAME_LABEL)
 ) -> Object:
     """Return an affinity that prefers a zone and a node without any pod that matches the selector."""
     terms = [

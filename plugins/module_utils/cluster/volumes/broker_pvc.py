@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable
 from dataclasses import replace
 
 from ...base.aliases import Object
@@ -31,7 +31,7 @@ HINT_BY_CODE = {
 }
 
 
-def filter_broker_pvcs(pvcs: t.Iterable[Object], cluster_name: str) -> list[Object]:
+def filter_broker_pvcs(pvcs: Iterable[Object], cluster_name: str) -> list[Object]:
     """Return the PVCs that the playbooks have labelled as those of this cluster's broker."""
     possible = set(map(broker_names.get_pvc_name, list_possible_broker_names(cluster_name)))
     return [pvc for pvc in pvcs if pvc["metadata"]["name"] in possible and is_managed(pvc, cluster_name)]

@@ -7,7 +7,7 @@ The PVC outlives the StatefulSet. The annotation is checked before a new Statefu
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from ...base.aliases import Object
 from ...base.errors import Refused
@@ -42,7 +42,7 @@ def read_data_annotation(pvc: Object) -> DataAnnotation | None:
     return try_parse_record(DataAnnotation, text)
 
 
-def infer_member_count(cluster_name: str, statefulset: Object | None, pvcs: t.Iterable[Object]) -> int | None:
+def infer_member_count(cluster_name: str, statefulset: Object | None, pvcs: Iterable[Object]) -> int | None:
     """Return how many members the cluster should have, from its PVC annotations or its StatefulSet.
 
     The PVC annotations take precedence, because they do not change when the StatefulSet is scaled by hand.
@@ -53,7 +53,7 @@ def infer_member_count(cluster_name: str, statefulset: Object | None, pvcs: t.It
 
 
 def read_recorded_member_count(
-    cluster_name: str, statefulset: Object | None, pvcs: t.Iterable[Object]
+    cluster_name: str, statefulset: Object | None, pvcs: Iterable[Object]
 ) -> int | None:
     """Return the largest member count in the PVCs' annotations; None if there is none, or if it is even."""
     annotations = [
@@ -107,7 +107,7 @@ def build_pvc_annotations_from_members(observation: Observation) -> dict[str, Da
     }
 
 
-def is_bootstrap_incomplete(statefulset: Object, volume_names: t.Sequence[str]) -> bool:
+def is_bootstrap_incomplete(statefulset: Object, volume_names: Sequence[str]) -> bool:
     """Return whether the cluster's first deployment was interrupted before the cluster formed.
 
     That is the case if no more than half of the members ever had a volume. The raft membership then contains
@@ -124,7 +124,7 @@ def is_bootstrap_incomplete(statefulset: Object, volume_names: t.Sequence[str]) 
 
 
 def build_pvc_annotations_from_pods(
-    pods: t.Iterable[Object], pvcs: t.Sequence[Object], profile: Profile, statefulset: Object | None = None
+    pods: Iterable[Object], pvcs: Sequence[Object], profile: Profile, statefulset: Object | None = None
 ) -> dict[str, DataAnnotation]:
     """Return the annotation (server image and member count) for each PVC that the pods mount, by PVC name.
 
@@ -163,8 +163,8 @@ def build_pvc_annotations_from_pods(
 
 
 def check_pvcs_can_be_reused(
-    profile: Profile, pvcs: t.Iterable[Object], desired: DataAnnotation, is_image_explicit: bool
-) -> t.Iterator[Refused]:
+    profile: Profile, pvcs: Iterable[Object], desired: DataAnnotation, is_image_explicit: bool
+) -> Iterator[Refused]:
     """Yield the reasons why a new StatefulSet cannot reuse these PVCs. Unbound PVCs have no data to check.
 
     :param desired: the image and the number of members of the new StatefulSet.
@@ -228,13 +228,13 @@ def check_pvcs_can_be_reused(
         )
 
 
-def build_result_entries_for_annotated_pvcs(pvc_names: t.Iterable[str]) -> list[dict[str, str]]:
+def build_result_entries_for_annotated_pvcs(pvc_names: Iterable[str]) -> list[dict[str, str]]:
     """Return the entries that report the annotated PVCs in the ``actions`` list of a deployment's result."""
     return [{"action": "record", "kind": "PersistentVolumeClaim", "name": name} for name in pvc_names]
 
 
 def list_pvcs_needing_annotation(
-    statefulset: Object, profile: Profile, pvcs_by_name: t.Mapping[str, Object]
+    statefulset: Object, profile: Profile, pvcs_by_name: Mapping[str, Object]
 ) -> list[str]:
     """Return the names of the member PVCs whose data annotation (image and member count) must be written.
 

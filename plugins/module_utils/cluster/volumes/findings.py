@@ -7,7 +7,7 @@ Anything that could not be read counts as a failed check.
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
 from ...k8s.quantities import parse_quantity
@@ -103,7 +103,7 @@ def _list_data_pvcs(observation: StorageObservation, sts: StatefulSetStorageView
 
 def _check_member_pvc(
     pvc: Pvc, expected: ExpectedPvc, observation: StorageObservation, sts: StatefulSetStorageView
-) -> t.Iterator[Reason]:
+) -> Iterator[Reason]:
     """Yield every problem with a member's PVC, except low free space."""
     replacement = names.read_unfinished_replacement(sts.annotations)
     if replacement is not None and pvc_findings.is_deleted_by_replacement(pvc, replacement):
@@ -119,7 +119,7 @@ def _check_member_pvc(
     yield from pvc_findings.check_pvc_resize_finished(pvc)
 
 
-def _list_read_failures(observation: StorageObservation) -> t.Iterator[Reason]:
+def _list_read_failures(observation: StorageObservation) -> Iterator[Reason]:
     yield from observation.read_failures
     for value in (
         *observation.volumes.values(),
@@ -130,7 +130,7 @@ def _list_read_failures(observation: StorageObservation) -> t.Iterator[Reason]:
             yield value
 
 
-def _check_statefulset_uses_pvcs(sts: StatefulSetStorageView) -> t.Iterator[Reason]:
+def _check_statefulset_uses_pvcs(sts: StatefulSetStorageView) -> Iterator[Reason]:
     """Yield a reason if the StatefulSet has no PVCs to check, or has PVCs that no container mounts."""
     if not sts.ordinals:
         yield Reason(
@@ -147,7 +147,7 @@ def _check_statefulset_uses_pvcs(sts: StatefulSetStorageView) -> t.Iterator[Reas
             )
 
 
-def _check_pvc_matches_template(pvc: Pvc, template: PvcTemplate) -> t.Iterator[Reason]:
+def _check_pvc_matches_template(pvc: Pvc, template: PvcTemplate) -> Iterator[Reason]:
     """Yield a reason if the PVC is smaller than its template, or differs in StorageClass or modes."""
     name = pvc.name
     if parse_quantity(pvc.requested_size) < parse_quantity(template.size):
@@ -176,7 +176,7 @@ def _check_pvc_matches_template(pvc: Pvc, template: PvcTemplate) -> t.Iterator[R
         yield build_pvc_finding(pvc, "claim_mode", message)
 
 
-def _check_pvc_ownership(pvc: Pvc, sts: StatefulSetStorageView) -> t.Iterator[Reason]:
+def _check_pvc_ownership(pvc: Pvc, sts: StatefulSetStorageView) -> Iterator[Reason]:
     """Yield a reason if the PVC's owners or labels show that it does not belong to this StatefulSet.
 
     A PVC without labels is accepted, because it may have been created by hand.
@@ -203,12 +203,12 @@ def _check_pvc_ownership(pvc: Pvc, sts: StatefulSetStorageView) -> t.Iterator[Re
         yield build_pvc_finding(pvc, "claim_foreign", message)
 
 
-def _check_mounts_by_other_pods(expected: ExpectedPvc, mounts: t.Iterable[PvcMount]) -> t.Iterator[Reason]:
+def _check_mounts_by_other_pods(expected: ExpectedPvc, mounts: Iterable[PvcMount]) -> Iterator[Reason]:
     for pod_name in list_other_pods_writing_to_pvc(mounts, expected.ordinal):
         yield pvc_findings.build_shared_pvc_finding(expected.pvc, expected.ordinal, pod_name)
 
 
-def _check_bound_volume(pvc: Pvc, observation: StorageObservation) -> t.Iterator[Reason]:
+def _check_bound_volume(pvc: Pvc, observation: StorageObservation) -> Iterator[Reason]:
     """Yield a reason if a Bound PVC's volume is missing, is not bound to this PVC, or is being deleted."""
     if pvc.phase != "Bound" or not pvc.volume:
         return
@@ -239,9 +239,7 @@ def _explain_pending_pvc(pvc: Pvc, observation: StorageObservation) -> str:
     return "no Kubernetes Event reports the cause."
 
 
-def _find_pvc_warnings(
-    pvc: Pvc, template: PvcTemplate, observation: StorageObservation
-) -> t.Iterator[Reason]:
+def _find_pvc_warnings(pvc: Pvc, template: PvcTemplate, observation: StorageObservation) -> Iterator[Reason]:
     volume = find_volume(pvc, observation)
     if volume and volume.reclaim_policy == "Delete":
         message = (
@@ -288,7 +286,7 @@ def _find_orphaned_and_foreign_pvcs(
     return orphaned, foreign
 
 
-def _check_storage_classes(observation: StorageObservation) -> t.Iterator[Reason]:
+def _check_storage_classes(observation: StorageObservation) -> Iterator[Reason]:
     """Yield a warning for each StorageClass that is missing or does not allow volume expansion."""
     for name, storage_class in sorted(observation.storage_classes.items()):
         if storage_class is None:
@@ -311,7 +309,7 @@ def explain_not_expandable(pvc: Pvc) -> Reason:
     return Reason("not_expandable", text, hint=hint)
 
 
-def _check_snapshot_support(observation: StorageObservation) -> t.Iterator[Reason]:
+def _check_snapshot_support(observation: StorageObservation) -> Iterator[Reason]:
     """Yield a warning for each CSI driver whose volumes cannot be snapshotted."""
     if isinstance(observation.snapshot_drivers, Reason):
         return

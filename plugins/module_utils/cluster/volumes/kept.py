@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Collection, Iterable, Mapping
 
 from ...base.aliases import Object
 from ...base.untrusted import try_parse_record
@@ -38,7 +39,7 @@ class ClusterVolume(t.NamedTuple):
 
 
 def index_cluster_volumes(
-    volumes: t.Iterable[Object], namespace: str, name: str, template: str, broker_name: str
+    volumes: Iterable[Object], namespace: str, name: str, template: str, broker_name: str
 ) -> dict[str, ClusterVolume]:
     """Return the volumes of the members' and the broker's PVCs by name, in use or not."""
     found = []
@@ -63,7 +64,7 @@ def index_cluster_volumes(
     return {each.name: each for each in sorted(found, key=lambda each: (each.replaced_at, each.pvc))}
 
 
-def list_latest_kept_volumes(volumes: t.Collection[ClusterVolume]) -> list[str]:
+def list_latest_kept_volumes(volumes: Collection[ClusterVolume]) -> list[str]:
     """Return the names of the kept volumes that no other volume has replaced."""
     served_pvcs = {each.pvc for each in volumes if each.raw["status"]["phase"] == "Bound"}
     return [
@@ -80,6 +81,6 @@ def build_replacement_annotation(replaced_at: str, namespace: str, pvc_name: str
     }
 
 
-def _read_replacement_time(annotations: t.Mapping[str, str]) -> str:
+def _read_replacement_time(annotations: Mapping[str, str]) -> str:
     record = try_parse_record(RetainedVolume, annotations.get(names.RETAINED_ANNOTATION), skips_damage=True)
     return record.since if record else ""

@@ -9,6 +9,7 @@ list of voters.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable, Sequence
 
 from ...base.aliases import Object
 from ...k8s.objects import get_annotations, get_desired_ordinals
@@ -27,7 +28,7 @@ class ManualScaling(t.NamedTuple):
     reason: Reason  # its hint says how to undo the difference
 
 
-def may_be_scaled_manually(statefulset: Object, pvcs: t.Iterable[Object]) -> bool:
+def may_be_scaled_manually(statefulset: Object, pvcs: Iterable[Object]) -> bool:
     """Return whether the members must be queried to rule out that the StatefulSet was scaled manually.
 
     Return False if an operation has changed the replicas on purpose. Also return False for zero replicas,
@@ -43,12 +44,12 @@ def may_be_scaled_manually(statefulset: Object, pvcs: t.Iterable[Object]) -> boo
     return replicas != _read_recorded_count(statefulset, pvcs)
 
 
-def _read_recorded_count(statefulset: Object, pvcs: t.Iterable[Object]) -> int | None:
+def _read_recorded_count(statefulset: Object, pvcs: Iterable[Object]) -> int | None:
     return data_annotations.read_recorded_member_count(statefulset["metadata"]["name"], statefulset, pvcs)
 
 
 def find_manual_scaling(
-    statefulset: Object, pvcs: t.Sequence[Object], observation: Observation, health: Health
+    statefulset: Object, pvcs: Sequence[Object], observation: Observation, health: Health
 ) -> ManualScaling | None:
     """Return how the StatefulSet was scaled manually; None if it was not, or if that is unknown.
 
@@ -86,7 +87,7 @@ def _count_voters(observation: Observation) -> int:
 
 
 def _build_hint_to_start_members(
-    statefulset: Object, pvcs: t.Iterable[Object], member_count: int, command: str
+    statefulset: Object, pvcs: Iterable[Object], member_count: int, command: str
 ) -> str:
     name, template = statefulset["metadata"]["name"], names.find_data_pvc_template(statefulset)
     first_ordinal = get_desired_ordinals(statefulset).start
@@ -107,7 +108,7 @@ def _build_hint_to_start_members(
 
 
 def _build_hint_to_remove_pods(
-    added: t.Iterable[Member], health: Health, member_count: int, command: str
+    added: Iterable[Member], health: Health, member_count: int, command: str
 ) -> str:
     """Return the hint for extra pods. One that the configuration lists may have made itself a voter."""
     if not any(group.writes_possible for group in health.groups):

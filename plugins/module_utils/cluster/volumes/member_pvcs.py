@@ -5,14 +5,14 @@
 from __future__ import annotations
 
 import copy
-import typing as t
+from collections.abc import Iterable
 
 from ...base.aliases import Object
 from ...k8s.quantities import parse_quantity
 from .. import names
 
 
-def is_guard_requested(statefulset: Object, pvcs: t.Iterable[Object]) -> bool:
+def is_guard_requested(statefulset: Object, pvcs: Iterable[Object]) -> bool:
     """Return whether the user deployed with ``pc_guard_claims``. Up to 0.2.0, only the PVCs show that."""
     metadata = statefulset["metadata"]
     own_pvcs = names.filter_cluster_pvcs(pvcs, metadata["name"], statefulset, ())
@@ -48,7 +48,7 @@ def fill_in_template(statefulset: Object, template: Object, **name_fields: str) 
 
 
 def build_from_statefulset(
-    statefulset: Object, name: str, pvcs: t.Iterable[Object], volume: Object | None = None
+    statefulset: Object, name: str, pvcs: Iterable[Object], volume: Object | None = None
 ) -> Object:
     """Return a member's PVC from the StatefulSet's template.
 

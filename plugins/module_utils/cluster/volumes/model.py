@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from ...base.aliases import Object
@@ -59,10 +59,10 @@ class StatefulSetStorageView:
     name: str
     ordinals: range
     pvc_templates: tuple[PvcTemplate, ...]
-    selector_labels: t.Mapping[str, str]
+    selector_labels: Mapping[str, str]
     owner_uids: frozenset[str]  # the UIDs of the StatefulSet and of its pods
     deletes_pvcs_when: tuple[str, ...] = ()  # the events on which the retention policy deletes PVCs
-    annotations: t.Mapping[str, str] = field(default_factory=dict)
+    annotations: Mapping[str, str] = field(default_factory=dict)
     data_template_name: str = DEFAULT_PVC_TEMPLATE  # the template whose PVCs store the members' data
 
 
@@ -77,11 +77,11 @@ class StorageObservation:
     duration_ms: int
     request_count: int
     sts: StatefulSetStorageView | None
-    pvcs: t.Mapping[str, Pvc] = field(default_factory=dict)
+    pvcs: Mapping[str, Pvc] = field(default_factory=dict)
     # Also includes PVCs that a pod refers to but that do not exist.
-    mounts_by_pvc: t.Mapping[str, tuple[PvcMount, ...]] = field(default_factory=dict)
-    volumes: t.Mapping[str, PersistentVolumeView | Reason | None] = field(default_factory=dict)
-    storage_classes: t.Mapping[str, StorageClassView | Reason | None] = field(default_factory=dict)
+    mounts_by_pvc: Mapping[str, tuple[PvcMount, ...]] = field(default_factory=dict)
+    volumes: Mapping[str, PersistentVolumeView | Reason | None] = field(default_factory=dict)
+    storage_classes: Mapping[str, StorageClassView | Reason | None] = field(default_factory=dict)
     # The CSI drivers that have a VolumeSnapshotClass; None if the VolumeSnapshot API is not installed.
     snapshot_drivers: frozenset[str] | Reason | None = None
     read_failures: tuple[Reason, ...] = ()

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import time
 import typing as t
+from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, replace
 
@@ -111,7 +112,7 @@ class StorageObserver:
         """
 
         def submit_reads(
-            kind: str, names: t.Iterable[str | None], parse: t.Callable[[Object], T]
+            kind: str, names: Iterable[str | None], parse: Callable[[Object], T]
         ) -> dict[str, Future[T | Reason | None]]:
             return {
                 name: pool.submit(
@@ -167,7 +168,7 @@ class StorageObserver:
             read_failures=read_failures,
         )
 
-    def _read_and_parse_object(self, kind: str, name: str, parse: t.Callable[[Object], T]) -> T | None:
+    def _read_and_parse_object(self, kind: str, name: str, parse: Callable[[Object], T]) -> T | None:
         obj = self.kube.get(kind, name)
         return None if obj is None else parse(obj)
 
@@ -235,7 +236,7 @@ def _parse_pvc_template(template: Object, pod_spec: Object) -> PvcTemplate:
 
 
 def parse_statefulset_pvcs(
-    pvcs: list[Object], sts: StatefulSetStorageView, mounts_by_pvc: t.Mapping[str, tuple[PvcMount, ...]]
+    pvcs: list[Object], sts: StatefulSetStorageView, mounts_by_pvc: Mapping[str, tuple[PvcMount, ...]]
 ) -> list[Pvc]:
     """Return parsed views of the PVCs whose names match one of the StatefulSet's volumeClaimTemplates."""
     parsed_pvcs = []

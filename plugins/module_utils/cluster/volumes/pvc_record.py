@@ -9,6 +9,7 @@ PVC record is the only way to tell the new PVC from the old one.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Collection, Iterable, Mapping
 
 from ...records.annotations import PvcBinding
 from ...server.shards import format_topics
@@ -29,9 +30,9 @@ class PvcRecordUpdateResult(t.NamedTuple):
 
 
 def list_unrecorded_pvcs(
-    expected_names: t.Iterable[str],
-    current_bindings: t.Mapping[str, PvcBinding],
-    annotations: t.Mapping[str, str],
+    expected_names: Iterable[str],
+    current_bindings: Mapping[str, PvcBinding],
+    annotations: Mapping[str, str],
 ) -> tuple[str, ...]:
     """Return the names of the member PVCs that do not match the StatefulSet's annotation of known PVCs.
 
@@ -45,7 +46,7 @@ def list_unrecorded_pvcs(
     )
 
 
-def has_replaced_pvc(pvcs: t.Iterable[Pvc], annotations: t.Mapping[str, str]) -> bool:
+def has_replaced_pvc(pvcs: Iterable[Pvc], annotations: Mapping[str, str]) -> bool:
     """Return whether a PVC was deleted and recreated since its UID was recorded on the StatefulSet."""
     recorded_bindings = pvc_findings.parse_pvc_bindings_annotation(annotations) or {}
     return any(
@@ -83,7 +84,7 @@ def find_reasons_not_to_record_pvcs(
     return content.check_members_have_same_records(observation)
 
 
-def are_explained_by_empty_volumes(reasons: t.Iterable[Reason], emptied: t.Collection[int]) -> bool:
+def are_explained_by_empty_volumes(reasons: Iterable[Reason], emptied: Collection[int]) -> bool:
     """Return whether the only problems, if any, are missing records on members that started on empty volumes.
 
     A member's earlier volume is then the better repair: a copy of another member's volume has no messages.
@@ -94,7 +95,7 @@ def are_explained_by_empty_volumes(reasons: t.Iterable[Reason], emptied: t.Colle
 
 
 def check_empty_volumes_accepted(
-    observation: Observation, loss: MessageLoss, discarded: t.Collection[int]
+    observation: Observation, loss: MessageLoss, discarded: Collection[int]
 ) -> tuple[Reason, ...]:
     """Return a reason unless the user has accepted the loss of the messages on members' earlier volumes."""
     sts = t.cast(StatefulSetView, observation.sts)

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Sequence
 
 from ...base.errors import Refused
 from ..model import VolumeUsage
@@ -14,7 +14,7 @@ STATIC_PROVISIONER = "kubernetes.io/no-provisioner"  # its volumes usually have 
 GROWTH_FACTOR = 2  # a server that opens a copy writes the content of its write-ahead files again
 
 
-def check_copies_fit(storage: StorageObservation, class_name: str, sizes: t.Sequence[int]) -> list[Refused]:
+def check_copies_fit(storage: StorageObservation, class_name: str, sizes: Sequence[int]) -> list[Refused]:
     """Return an error for each node whose disk the copies could fill. Unknown free space passes.
 
     :param sizes: the bytes of each copy, which gets a new volume of this StorageClass.

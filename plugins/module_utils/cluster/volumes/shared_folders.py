@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable
 
 from ...k8s.client import Kube
 from ...k8s.lookups import try_read_volume
@@ -13,7 +13,7 @@ from ...k8s.storage.volumes import try_list_volumes
 from ..model import Pvc, Reason
 
 
-def warn_about_shared_folders(kube: Kube, pvcs: t.Iterable[Pvc | None]) -> list[Reason]:
+def warn_about_shared_folders(kube: Kube, pvcs: Iterable[Pvc | None]) -> list[Reason]:
     """Return a warning for each such PVC; none if this account may not read PersistentVolumes."""
     volumes = [try_read_volume(kube, pvc.volume) for pvc in pvcs if pvc and pvc.volume]
     suspects = [volume for volume in volumes if volume and locations.may_reuse_folders(volume)]

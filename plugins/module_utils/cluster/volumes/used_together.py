@@ -9,7 +9,7 @@ Unlike a shared time or ID, a list also works if only some volumes got it.
 from __future__ import annotations
 
 import itertools
-import typing as t
+from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from ...base.aliases import Object
 from ...k8s.objects import get_annotations
@@ -32,7 +32,7 @@ def read_record(volume: Object) -> dict[str, PvcBinding]:
     return record if is_current and names.RETAINED_ANNOTATION not in annotations else {}
 
 
-def build_record_patch(volume: Object, bindings: t.Mapping[str, PvcBinding]) -> Object | None:
+def build_record_patch(volume: Object, bindings: Mapping[str, PvcBinding]) -> Object | None:
     """Return the patch that records these PVCs on a volume; None if no patch is needed.
 
     A longer record stays, because a killed ``destroy`` may already have deleted some of the PVCs.
@@ -44,7 +44,7 @@ def build_record_patch(volume: Object, bindings: t.Mapping[str, PvcBinding]) -> 
 
 
 def explain_mixture(
-    chosen: t.Mapping[str, str], volumes: t.Sequence[Object], member_pvcs: t.Collection[str]
+    chosen: Mapping[str, str], volumes: Sequence[Object], member_pvcs: Collection[str]
 ) -> str:
     """Return a clause that says why the chosen volumes do not belong together; empty if nothing shows that.
 
@@ -67,7 +67,7 @@ def explain_mixture(
     return f"the volumes do not belong together. Their creation times show separate sets: {'; '.join(used)}"
 
 
-def _group_by_creation_time(volumes: t.Iterable[Object], member_pvcs: t.Collection[str]) -> list[list[str]]:
+def _group_by_creation_time(volumes: Iterable[Object], member_pvcs: Collection[str]) -> list[list[str]]:
     """Return the names of the volumes without a record as successive full sets; empty if that is ambiguous.
 
     Volumes that an administrator created are ignored, because their age does not show when they were used.
@@ -90,7 +90,7 @@ def _group_by_creation_time(volumes: t.Iterable[Object], member_pvcs: t.Collecti
     return [[name for _created, name in group] for group in groups]
 
 
-def prefer_volume_of_running_cluster(volumes: t.Sequence[Object], namespace: str, pvc: str) -> list[Object]:
+def prefer_volume_of_running_cluster(volumes: Sequence[Object], namespace: str, pvc: str) -> list[Object]:
     """Return the volumes without those that this PVC had in other destroyed clusters.
 
     Nothing is dropped unless one of the PVC's volumes was destroyed together with a volume that is in use.

@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 import re
 import secrets
-import typing as t
+from collections.abc import Callable, Collection
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
@@ -51,7 +51,7 @@ class BrokerBlocked(CheckFailed):
     """The members have started, and the broker has not."""
 
 
-def find_failures(servers: Servers, image: str, other_name: str, duties: t.Collection[str]) -> dict[str, str]:
+def find_failures(servers: Servers, image: str, other_name: str, duties: Collection[str]) -> dict[str, str]:
     """Return what went wrong with each of these duties that has no effect.
 
     :param other_name: another name of the same image, with which the servers are restarted.
@@ -59,7 +59,7 @@ def find_failures(servers: Servers, image: str, other_name: str, duties: t.Colle
     """
     failures, profile = {}, servers.profile
 
-    def check(duty: str, test: t.Callable[[], object]) -> bool:
+    def check(duty: str, test: Callable[[], object]) -> bool:
         try:
             if duty in duties:
                 test()
@@ -92,7 +92,7 @@ def find_failures(servers: Servers, image: str, other_name: str, duties: t.Colle
     return _read_problems(servers) | failures
 
 
-def _add_server(servers: Servers, node_id: int, image: str, duties: t.Collection[str]) -> None:
+def _add_server(servers: Servers, node_id: int, image: str, duties: Collection[str]) -> None:
     """Start a server with those of the duties that are for its role."""
     profile = servers.profile
     names = [name for name in (BROKER_DUTIES if node_id == BROKER_ID else MEMBER_DUTIES) if name in duties]

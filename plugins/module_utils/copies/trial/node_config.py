@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping
 
 from ...base.aliases import Object
 from ...cluster.broker_names import BROKER_ID
@@ -25,7 +26,7 @@ class Node(t.NamedTuple):
     """A member or the broker of a test cluster."""
 
     id: int
-    member_hosts: t.Mapping[int, str]  # by raft id
+    member_hosts: Mapping[int, str]  # by raft id
     host: str = OWN_IP
     cluster_name: str = "trial"
 

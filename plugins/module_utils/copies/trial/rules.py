@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable, Iterable
 
 from ...base.aliases import Log
 from ...base.errors import Refused, end_sentence
@@ -62,7 +63,7 @@ PROTECTIONS = {
 
 
 def check_protections(
-    facts: ImageFacts, image: str, names: t.Iterable[str], allow_unknown_version: bool
+    facts: ImageFacts, image: str, names: Iterable[str], allow_unknown_version: bool
 ) -> list[Refused]:
     """Return one error that names each of these duties that has failed the image's trial."""
     record = facts.find_record(image)
@@ -80,7 +81,7 @@ def check_protections(
     return [Refused(code, f"Cannot change the image. {losses}", f"Keep the current image. {opt_outs}")]
 
 
-def explain_missing_rollback(facts: ImageFacts, image: str, old_images: t.Iterable[str]) -> str:
+def explain_missing_rollback(facts: ImageFacts, image: str, old_images: Iterable[str]) -> str:
     """Return a sentence if a trial has shown that an old image cannot follow this one; otherwise empty."""
     for old in old_images:
         if (record := facts.find_record(image, old)) and (cause := record.explain(ROLLBACK)):
@@ -88,7 +89,7 @@ def explain_missing_rollback(facts: ImageFacts, image: str, old_images: t.Iterab
     return ""
 
 
-def format_untried_warning(facts: ImageFacts, image: str, old_images: t.Iterable[str], cause: str) -> str:
+def format_untried_warning(facts: ImageFacts, image: str, old_images: Iterable[str], cause: str) -> str:
     """Return the warning that names everything that is unchecked or lost without a trial."""
     text = f"version_unknown: Image {image} was not tested. {end_sentence(cause)}"
     if old := [each for each in old_images if each != image and not facts.find_record(image, each)]:
@@ -103,9 +104,9 @@ def format_untried_warning(facts: ImageFacts, image: str, old_images: t.Iterable
 
 
 def confirm_failures(
-    test: t.Callable[[], dict[str, str]],
+    test: Callable[[], dict[str, str]],
     log_repeat: Log,
-    list_certain: t.Callable[[], t.Iterable[str]] = tuple,
+    list_certain: Callable[[], Iterable[str]] = tuple,
 ) -> dict[str, str]:
     """Repeat a test until every check that fails has also failed before, and return the last failures.
 

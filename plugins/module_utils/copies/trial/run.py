@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import contextlib
-import typing as t
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
 from ...base.aliases import Object
@@ -33,7 +33,7 @@ class ImageTrial:
     facts: ImageFacts
     statefulset: Object  # the members', with the settings for the trial's pods
     image: str
-    running_images: t.Mapping[str, str] = field(default_factory=dict)  # from ``list_running_images``
+    running_images: Mapping[str, str] = field(default_factory=dict)  # from ``list_running_images``
 
     def carry_out(self, is_required: bool) -> list[str]:
         """Test the image, and return the lines for the plan. Check mode assumes that the image passes.
@@ -154,12 +154,12 @@ class ImageTrial:
     def _log_repeat(self, failure: str) -> None:
         self.ctx.log(f"trial of image {self.image}: repeating the test on new pods, because {failure}")
 
-    def _log_if_passed(self, failures: t.Mapping[str, str], result: str) -> None:
+    def _log_if_passed(self, failures: Mapping[str, str], result: str) -> None:
         if not failures:
             self.ctx.log(f"trial of image {self.image}: passed, {result}")
 
     @contextlib.contextmanager
-    def _create_servers(self, purpose: str) -> t.Iterator[Servers]:
+    def _create_servers(self, purpose: str) -> Iterator[Servers]:
         """Yield a test cluster without servers, and delete its pods afterwards."""
         ctx = self.ctx
         self.ctx.log(f"trial of image {self.image}: {purpose}")

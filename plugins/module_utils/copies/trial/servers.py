@@ -12,6 +12,7 @@ import contextlib
 import secrets
 import sys
 import typing as t
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 
 from ...agent.settings import Settings
@@ -110,7 +111,7 @@ class Servers:
         return MqttClient(self.kube, self.namespace, self.profile, pods)
 
     @contextlib.contextmanager
-    def connect(self, login: Login, session: str = "") -> t.Iterator[MqttConnection]:
+    def connect(self, login: Login, session: str = "") -> Iterator[MqttConnection]:
         """Yield a connection to the broker. ``session`` is the client id of a persistent session."""
         pod = self.pods[BROKER_ID]["metadata"]
         target = BrokerLogin(
@@ -200,7 +201,7 @@ class Servers:
         self.restart(choose_other_name(reference, 2), *self.pods, seconds=seconds)
 
     @contextlib.contextmanager
-    def forbidding_exits(self) -> t.Iterator[None]:
+    def forbidding_exits(self) -> Iterator[None]:
         """Fail at the first exit during a ``with`` block. That is right only while a quorum keeps running."""
         self._refresh()
         self._forget_exits(self.pods)
@@ -218,7 +219,7 @@ class Servers:
             seconds,
         )
 
-    def expect(self, failure: str, attempt: t.Callable[[], T | None], seconds: float = CHECK_SECONDS) -> T:
+    def expect(self, failure: str, attempt: Callable[[], T | None], seconds: float = CHECK_SECONDS) -> T:
         """Repeat an attempt until its result is true, and return that result.
 
         :param failure: the clause for CheckFailed.
@@ -251,7 +252,7 @@ class Servers:
         cause = waiting.get("message") or helper_pods.explain_failure(self.kube, self.pods[node_id])
         raise TrialBlocked(f"Pod {self.get_pod_name(node_id)} did not start: {cause}")
 
-    def _forget_exits(self, node_ids: t.Iterable[int]) -> None:
+    def _forget_exits(self, node_ids: Iterable[int]) -> None:
         self._planned_restarts |= {node_id: self.get_status(node_id)["restartCount"] for node_id in node_ids}
 
     def _refresh(self) -> None:

@@ -7,6 +7,7 @@ from __future__ import annotations
 import base64
 import functools
 import typing as t
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
 
 from ...base.aliases import Object
@@ -32,7 +33,7 @@ class BrokerLookup:
     cluster_name: str
     profile: Profile
     secret_name: str
-    member_pods: t.Sequence[str] = ()  # the members to ask, best first
+    member_pods: Sequence[str] = ()  # the members to ask, best first
 
     def find_broker(self) -> tuple[str, BrokerLogin]:
         """Return the host and the credentials of the first registered broker that runs and has credentials.
@@ -54,12 +55,12 @@ class BrokerLookup:
         """Return all shards, including those of the probe's topics."""
         return self._ask_members(shard_calls.read_all_shards, "message shards")
 
-    def read_engines(self, member_ids: t.Collection[int], broker_host: str) -> set[int]:
+    def read_engines(self, member_ids: Collection[int], broker_host: str) -> set[int]:
         """Return which of the members and the broker get new topics."""
         records = self._ask_members(shard_calls.read_node_records, "registered nodes")
         return topics.find_engines(records, member_ids, broker_host)
 
-    def _ask_members(self, read: t.Callable[[Kube, str, str, Profile], T | None], subject: str) -> T:
+    def _ask_members(self, read: Callable[[Kube, str, str, Profile], T | None], subject: str) -> T:
         for pod in self.member_pods:
             answer = read(self.kube, self.namespace, pod, self.profile)
             if answer is not None:

@@ -11,6 +11,7 @@ from __future__ import annotations
 import ipaddress
 import re
 import typing as t
+from collections.abc import Callable, Iterable, Mapping
 
 from ...base.aliases import Object
 from ...records.names import list_possible_broker_names
@@ -18,7 +19,7 @@ from ...server import toml
 from .model import BrokerLogin, ProbeUnusable
 
 # Returns the decoded data of a ConfigMap or Secret in the pod's namespace, given the kind and the name.
-ReadData: t.TypeAlias = t.Callable[[str, str], t.Mapping[str, str]]
+ReadData: t.TypeAlias = Callable[[str, str], Mapping[str, str]]
 
 DEFAULT_MQTT_PORT = 1883
 DEFAULT_USERNAME = "admin"
@@ -34,7 +35,7 @@ def get_namespace_of_host(host: str, default: str) -> str:
     return labels[2] if len(labels) > 2 else default
 
 
-def find_pod(host: str, pods: t.Iterable[Object]) -> Object | None:
+def find_pod(host: str, pods: Iterable[Object]) -> Object | None:
     """Return the running pod that has this IP address or DNS name, or None if there is not exactly one."""
     name = _split_dns_name(host)[:2]
     matches = [
@@ -139,7 +140,7 @@ class _BrokerSettings:
             for address in addresses.values()
         )
 
-    def _read_config_file(self, volumes: t.Iterable[Object]) -> str:
+    def _read_config_file(self, volumes: Iterable[Object]) -> str:
         """Return the text of the file that ``--conf`` names; empty unless a ConfigMap or Secret has it."""
         path = _get_config_path(self._container)
         volume_by_name = {volume["name"]: volume for volume in volumes}

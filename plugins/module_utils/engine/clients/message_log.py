@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import itertools
-import typing as t
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 
 from ..write_probe_log import TimeSpan, count_seconds_covered_by_time_spans, merge_overlapping_time_spans
@@ -52,7 +52,7 @@ class MessageLog:
         """Return the figures for the receipt. A gap or delay that has not ended counts up to ``until``."""
         excluded = merge_overlapping_time_spans(self.excluded_intervals)
 
-        def find_longest_ms(spans: t.Iterable[TimeSpan]) -> int:
+        def find_longest_ms(spans: Iterable[TimeSpan]) -> int:
             seconds = (
                 end - start - count_seconds_covered_by_time_spans(excluded, start, end)
                 for start, end in spans
@@ -72,12 +72,12 @@ class MessageLog:
         }
 
 
-def _iter_gaps(messages: t.Sequence[Message], since: float, until: float) -> t.Iterator[TimeSpan]:
+def _iter_gaps(messages: Sequence[Message], since: float, until: float) -> Iterator[TimeSpan]:
     times = sorted(message.acknowledged_at for message in messages if message.acknowledged_at is not None)
     return itertools.pairwise([min([since, *times[:1]]), *times, until])
 
 
-def _iter_delays(messages: t.Sequence[Message], until: float) -> t.Iterator[TimeSpan]:
+def _iter_delays(messages: Sequence[Message], until: float) -> Iterator[TimeSpan]:
     """Yield the time from publish to delivery of each acknowledged or delivered message.
 
     The subscription has QoS 0, so a message can be dropped. Its delay ends with the next delivery.

@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import time
 import typing as t
+from collections.abc import Callable, Iterable
 
 from ...k8s.client import Kube
 from ...server.listeners import MQTT, Listener
@@ -80,7 +81,7 @@ class MqttConnection(contextlib.ExitStack):
         self.callback(self._client.disconnect)
         self.wait_for_success(_CONNECT_ID, "login")
 
-    def subscribe(self, topics: t.Iterable[str], qos: int = 0) -> None:
+    def subscribe(self, topics: Iterable[str], qos: int = 0) -> None:
         """Subscribe to topics. At QoS 1, all subscribers wait for this distant client's answers."""
         options = SubscribeOptions(qos=qos, retainHandling=SubscribeOptions.RETAIN_DO_NOT_SEND)
         _result, packet = self._client.subscribe([(topic, options) for topic in topics])
@@ -105,7 +106,7 @@ class MqttConnection(contextlib.ExitStack):
         self.wait_for_success(self.publish(topic, payload), "message")
         self.wait_for_delivery(lambda: (topic, payload) in self.deliveries)
 
-    def wait_for_delivery(self, has_arrived: t.Callable[[], object]) -> None:
+    def wait_for_delivery(self, has_arrived: Callable[[], object]) -> None:
         """Process packets until a message has arrived."""
         deadline = time.monotonic() + ANSWER_TIMEOUT_SECONDS
         while not has_arrived():
@@ -149,7 +150,7 @@ class MqttConnection(contextlib.ExitStack):
         if message.retain or "retain_push_flag" in dict(getattr(message.properties, "UserProperty", ())):
             self._retained[message.topic] = bytes(message.payload)
 
-    def _record(self, packet: int, codes: t.Iterable[t.Any]) -> None:
+    def _record(self, packet: int, codes: Iterable[t.Any]) -> None:
         self._codes[packet] = max((code.value for code in codes), default=FIRST_FAILURE_CODE)
 
 

@@ -9,6 +9,7 @@ import socket
 import ssl
 import time
 import typing as t
+from collections.abc import Iterator
 
 from ...k8s.client import Kube
 from ...k8s.http.pod_request import PortForwardUnavailable
@@ -18,7 +19,7 @@ ANSWER_TIMEOUT_SECONDS = 15.0
 
 
 @contextlib.contextmanager
-def open_stream(kube: Kube, namespace: str, pod: str, port: int, has_tls: bool) -> t.Iterator[socket.socket]:
+def open_stream(kube: Kube, namespace: str, pod: str, port: int, has_tls: bool) -> Iterator[socket.socket]:
     """Yield a connection to the pod's port, or raise ProbeFailure."""
     try:
         deadline = time.monotonic() + kube.request_timeout

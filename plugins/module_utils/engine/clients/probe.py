@@ -13,6 +13,7 @@ import secrets
 import threading
 import time
 import typing as t
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from ...base.errors import Forbidden, PcError, end_sentence
@@ -42,8 +43,8 @@ class ClientProbe:
     def __init__(
         self,
         lookup: BrokerLookup,
-        ordinal_by_id: t.Mapping[int, int],
-        choose_interval_seconds: t.Callable[[int], float],
+        ordinal_by_id: Mapping[int, int],
+        choose_interval_seconds: Callable[[int], float],
     ) -> None:
         """Prepare the probe.
 
@@ -117,11 +118,11 @@ class ClientProbe:
         except Exception as error:
             raise _convert_to_failure(error) from None
 
-    def _list_ordinals(self, topic_names: t.Iterable[str]) -> list[int]:
+    def _list_ordinals(self, topic_names: Iterable[str]) -> list[int]:
         nodes = {node for topic in topic_names for node in self._topics[topic]}
         return sorted(ordinal for node, ordinal in self._ordinal_by_id.items() if node in nodes)
 
-    def _describe_storage(self, topic_names: t.Sequence[str]) -> str:
+    def _describe_storage(self, topic_names: Sequence[str]) -> str:
         ordinals = self._list_ordinals(topic_names)
         places = [f"member {', '.join(map(str, ordinals))}"] if ordinals else []
         if any(node not in self._ordinal_by_id for topic in topic_names for node in self._topics[topic]):

@@ -11,18 +11,17 @@ from __future__ import annotations
 
 import typing as t
 from collections import Counter, defaultdict
+from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from ...server import engine_role
 from ...server.protocol import MalformedReply
 from ...server.shards import PROBE_TOPICS, Shard, decode_broker_host
 
 # A topic -> the id of the node that leads each of the topic's partitions.
-TopicLeaders: t.TypeAlias = t.Mapping[str, t.Sequence[int]]
+TopicLeaders: t.TypeAlias = Mapping[str, Sequence[int]]
 
 
-def find_engines(
-    node_records: t.Iterable[bytes], member_ids: t.Collection[int], broker_host: str
-) -> set[int]:
+def find_engines(node_records: Iterable[bytes], member_ids: Collection[int], broker_host: str) -> set[int]:
     """Return which of the members and the probe's broker get new topics.
 
     If the records have another format, return the members, which keep their role on such a server.
@@ -38,7 +37,7 @@ def find_engines(
     }
 
 
-def choose_topics(shards: t.Iterable[Shard], node_ids: t.Iterable[int]) -> TopicLeaders:
+def choose_topics(shards: Iterable[Shard], node_ids: Iterable[int]) -> TopicLeaders:
     """Return existing probe topics that cover as many nodes as possible, at most one for each node."""
     partitions: dict[str, dict[str, Shard]] = defaultdict(dict)
     for shard in sorted(shards):  # the last segment of a shard takes the writes
@@ -54,7 +53,7 @@ def choose_topics(shards: t.Iterable[Shard], node_ids: t.Iterable[int]) -> Topic
     return chosen
 
 
-def choose_topic_to_create(shards: t.Sequence[Shard], engine_ids: t.Collection[int]) -> str | None:
+def choose_topic_to_create(shards: Sequence[Shard], engine_ids: Collection[int]) -> str | None:
     """Return the next topic to create; None if the unused names cannot cover another engine."""
     existing = {shard.topic for shard in shards}
     unused = [topic for topic in PROBE_TOPICS if topic not in existing]
@@ -67,6 +66,6 @@ def choose_topic_to_create(shards: t.Sequence[Shard], engine_ids: t.Collection[i
     return None
 
 
-def count_working_topics(chosen: TopicLeaders, member_ids: t.Iterable[int]) -> int:
+def count_working_topics(chosen: TopicLeaders, member_ids: Iterable[int]) -> int:
     """Return the most topics that can still deliver messages while one member is down."""
     return max((sum(set(leaders) != {down} for leaders in chosen.values()) for down in member_ids), default=0)

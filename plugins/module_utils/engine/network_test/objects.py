@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Container, Sequence
 
 from ...base.aliases import Object
 from ...cluster import sizing
@@ -56,7 +56,7 @@ def _build_pod(owner: Object, statefulset: Object, profile: Profile, role: str, 
     return pod
 
 
-def build_target(policy: Object, members: Object, profile: Profile, tested_ports: t.Container[int]) -> Object:
+def build_target(policy: Object, members: Object, profile: Profile, tested_ports: Container[int]) -> Object:
     """Return an empty server with the members' labels, which stands in for them before their first start."""
     # A server that is not given its raft id finds its host name among the peers.
     hostname = f"{members['metadata']['name']}-{profile.first_ordinal}"
@@ -96,15 +96,15 @@ def build_client(
     members: Object,
     profile: Profile,
     run_id: str,
-    hosts: t.Sequence[str],
-    ports: t.Sequence[int],
+    hosts: Sequence[str],
+    ports: Sequence[int],
 ) -> Object:
     """Return a pod that waits until it reaches each host's first port, and then until it reaches no port."""
     image = profile.find_template_container(members)["image"]
     pod = _build_pod(policy, members, profile, CLIENT_ROLE, {"name": BLOCKED, "image": image})
     pod["metadata"]["labels"][RUN_LABEL] = run_id
 
-    def build_container(name: str, script: str, numbers: t.Sequence[int]) -> Object:
+    def build_container(name: str, script: str, numbers: Sequence[int]) -> Object:
         addresses = [f"{host}/{port}" for host in hosts for port in numbers]
         return {
             **pod["spec"]["containers"][0],

@@ -8,6 +8,7 @@ import hashlib
 import ipaddress
 import json
 import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
 from ...base.aliases import Object
@@ -56,7 +57,7 @@ class GuardedPorts:
 
     statefulset: Object
     ports: tuple[int, ...]  # the server always listens on the first one
-    policies: t.Sequence[Object]  # of the namespace
+    policies: Sequence[Object]  # of the namespace
 
     @property
     def name(self) -> str:
@@ -89,7 +90,7 @@ class GuardedPorts:
             if any(_is_selected(peer, pod) for peers in self._list_sources(policy) for peer in peers)
         ]
 
-    def find_pod_in_ip_block(self, pods: t.Iterable[Object]) -> PodInIpBlock | None:
+    def find_pod_in_ip_block(self, pods: Iterable[Object]) -> PodInIpBlock | None:
         """Return the first pod whose address an ``ipBlock`` admits. Host-network pods are skipped."""
         blocks = self.list_ip_blocks()
         for pod in (pod for pod in pods if not pod["spec"].get("hostNetwork") and not has_ended(pod)):
@@ -125,7 +126,7 @@ class GuardedPorts:
             if any(self._is_guarded(entry, numbers) for entry in rule.get("ports") or [{}])
         ]
 
-    def _is_guarded(self, entry: Object, number_by_name: t.Mapping[str, int]) -> bool:
+    def _is_guarded(self, entry: Object, number_by_name: Mapping[str, int]) -> bool:
         if entry.get("protocol", "TCP") != "TCP":
             return False
         if "port" not in entry:
@@ -154,7 +155,7 @@ def _is_selected(peer: Object, pod: Object) -> bool:
     )
 
 
-def find_member_ports(profile: Profile, members: Object, policies: t.Sequence[Object]) -> GuardedPorts:
+def find_member_ports(profile: Profile, members: Object, policies: Sequence[Object]) -> GuardedPorts:
     """Return the members' gRPC port and the ports of their storage engine."""
     own_policy = GuardedPorts(members, (), policies).own_policy
     engine_ports = network.list_open_engine_ports(own_policy, profile)

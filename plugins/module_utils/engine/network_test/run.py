@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import contextlib
 import secrets
-import typing as t
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from ...base.aliases import Object
@@ -103,7 +103,7 @@ def delete_leftovers(ctx: ModuleContext) -> None:
 
 
 @contextlib.contextmanager
-def only_warn(ctx: ModuleContext, is_repair: bool) -> t.Iterator[None]:
+def only_warn(ctx: ModuleContext, is_repair: bool) -> Iterator[None]:
     """Turn a failed test in the block into a warning if the run is a repair."""
     try:
         yield
@@ -221,7 +221,7 @@ class _Test:
         with contextlib.suppress(PcError):  # the pods have a deadline, and the next test deletes them
             self.ctx.kube.delete(obj, force=True)
 
-    def _poll(self, pod: Object, seconds: float) -> t.Iterator[tuple[Object, dict[str, Object]]]:
+    def _poll(self, pod: Object, seconds: float) -> Iterator[tuple[Object, dict[str, Object]]]:
         """Yield the pod's current state, and all pods of the namespace by UID."""
         waiter = Waiter(seconds)
         attempts = waiter.poll(POLL_SECONDS)

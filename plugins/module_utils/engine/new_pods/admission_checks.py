@@ -11,6 +11,7 @@ from __future__ import annotations
 import contextlib
 import re
 import typing as t
+from collections.abc import Callable, Iterable, Iterator
 
 from ...base.aliases import Object
 from ...base.errors import Conflict, Forbidden, InvalidObject, PcError, end_sentence
@@ -56,7 +57,7 @@ def dry_run_before_namespace_exists(kube: Kube, obj: Object) -> ObjectChange:
 
 
 def create_namespace_and_dry_run_objects(
-    kube: Kube, changes: list[ObjectChange], dry_run: t.Callable[[list[Object]], list[ObjectChange]]
+    kube: Kube, changes: list[ObjectChange], dry_run: Callable[[list[Object]], list[ObjectChange]]
 ) -> list[ObjectChange]:
     """Create the planned namespace, dry-run all objects in it, and return the updated changes.
 
@@ -162,7 +163,7 @@ def build_dry_run_pod(statefulset: Object) -> Object:
     }
 
 
-def build_dry_run_pvcs(statefulset: Object) -> t.Iterator[Object]:
+def build_dry_run_pvcs(statefulset: Object) -> Iterator[Object]:
     """Yield PVCs as the StatefulSet controller would create them, but with generated names."""
     for pvc_template in statefulset["spec"].get("volumeClaimTemplates") or []:
         yield member_pvcs.fill_in_template(
@@ -171,7 +172,7 @@ def build_dry_run_pvcs(statefulset: Object) -> t.Iterator[Object]:
 
 
 def check_pod_and_pvc_admission(
-    kube: Kube, changes: t.Iterable[ObjectChange], already_in_quota: bool = False
+    kube: Kube, changes: Iterable[ObjectChange], already_in_quota: bool = False
 ) -> None:
     """Check by dry run that the API server admits a pod and the PVCs of a new StatefulSet.
 

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import contextlib
-import typing as t
+from collections.abc import Iterable, Sequence
 
 from ...base.aliases import Object
 from ...base.errors import Forbidden
@@ -27,7 +27,7 @@ def check_new_pods(
     server: sizing.Server,
     statefulset: Object,
     pod_count: int,
-    nodes: t.Sequence[Object] | None = None,
+    nodes: Sequence[Object] | None = None,
 ) -> list[Reason]:
     """Return a warning if the nodes have too little free capacity for a StatefulSet's pods.
 
@@ -60,7 +60,7 @@ def check_new_pods(
     return [] if warnings and has_node_autoscaler(ctx.kube) else warnings
 
 
-def warn_now(ctx: ModuleContext, warnings: t.Iterable[Reason]) -> None:
+def warn_now(ctx: ModuleContext, warnings: Iterable[Reason]) -> None:
     """Show the warnings at once, and add them to the result. Ansible shows those only after the task."""
     for text in sizing.format_warnings(warnings):
         ctx.progress.log(f"warning: {strip_backticks(text)}")

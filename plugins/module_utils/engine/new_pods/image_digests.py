@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable
 
 from ...base.aliases import Object
 from ...base.errors import InvalidObject
@@ -32,7 +33,7 @@ def get_image_reference(pod: Object, container: str) -> str:
     return str(get_container_status(pod, container).get("imageID", "")).rpartition("://")[2]
 
 
-def list_running_images(pods: t.Iterable[Object], container_name: str) -> dict[str, str]:
+def list_running_images(pods: Iterable[Object], container_name: str) -> dict[str, str]:
     """Return the images of the Ready servers: the name in the pod's spec -> the name with the digest."""
     containers = ((pod, find_server_container(pod["spec"], container_name)) for pod in pods)
     return {

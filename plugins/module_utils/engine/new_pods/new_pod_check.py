@@ -9,7 +9,7 @@ prevents that dry run, and the pod is then predicted from the running one.
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Container, Iterable, Sequence
 
 from ...base.aliases import Object
 from ...base.errors import Forbidden, Refused, end_sentence
@@ -51,7 +51,7 @@ class ServerPods:
         """Return the template from which a pod was created; None if that is unknown."""
         return self.templates.get(next_pod.get_revision(pod))
 
-    def read_successors(self, ordinals: t.Container[int], template: Object) -> list[Successor]:
+    def read_successors(self, ordinals: Container[int], template: Object) -> list[Successor]:
         """Return the predicted successors of those pods with these ordinals that have a node."""
         kube, name = self._ctx.kube, self.statefulset["metadata"]["name"]
         placed = {ordinal: pod for ordinal, pod in self.by_ordinal.items() if pod["spec"].get("nodeName")}
@@ -78,7 +78,7 @@ class NewPodCheck:
         ctx: ModuleContext,
         pods: ServerPods,
         template: Object,
-        successors: t.Sequence[Successor],
+        successors: Sequence[Successor],
         server: sizing.Server = sizing.MEMBER,
     ) -> None:
         self._ctx, self._pods, self._template, self._server = ctx, pods, template, server
@@ -88,7 +88,7 @@ class NewPodCheck:
         self.fit = FitCheck(ctx, successors, server)
 
     def check_template(
-        self, planned: t.Sequence[Object] = (), referrer: str = "the pod template"
+        self, planned: Sequence[Object] = (), referrer: str = "the pod template"
     ) -> list[Refused]:
         """Return errors if the API server would reject the pod, or if a ConfigMap or Secret is missing.
 
@@ -165,7 +165,7 @@ def check_member_update(
     ctx: ModuleContext,
     statefulset: Object,
     template: Object,
-    planned: t.Sequence[Object] = (),
+    planned: Sequence[Object] = (),
     referrer: str = "the pod template",
     may_resize: bool = True,
 ) -> tuple[list[Refused], FitCheck]:
@@ -202,7 +202,7 @@ def _can_resize(ctx: ModuleContext, pods: ServerPods, outdated: list[Object], te
 
 def check_member_restart(
     ctx: ModuleContext,
-    ordinals: t.Iterable[int],
+    ordinals: Iterable[int],
     is_update: bool = False,
     is_imminent: bool = False,
     keeps_volume: bool = True,

@@ -9,7 +9,7 @@ new pod needs more than the old pod frees, a placeholder pod that never starts m
 from __future__ import annotations
 
 import time
-import typing as t
+from collections.abc import Iterable, Sequence
 
 from ...base.aliases import Object
 from ...base.errors import InvalidObject, Refused, end_sentence, raise_first
@@ -47,7 +47,7 @@ def check_requests_fit_on_a_node(kube: Kube, container: Object, server: sizing.S
 class FitCheck:
     """The check that the new pods get nodes. Creating it only reads."""
 
-    def __init__(self, ctx: ModuleContext, successors: t.Sequence[Successor], server: sizing.Server) -> None:
+    def __init__(self, ctx: ModuleContext, successors: Sequence[Successor], server: sizing.Server) -> None:
         """Find the pods that cannot stay on their nodes."""
         self._ctx, self._server = ctx, server
         self._nodes: dict[str, Object | None] = {}
@@ -109,7 +109,7 @@ class FitCheck:
         obstacle = scheduling.explain_blocking_taint(node, successor.new_pod) if node else ""
         return obstacle and f"Node {successor.node_name} {obstacle}. "
 
-    def _check_a_node_matches(self, successors: t.Iterable[Successor]) -> list[Refused]:
+    def _check_a_node_matches(self, successors: Iterable[Successor]) -> list[Refused]:
         refusals = []
         for each in successors:
             request = node_search.PodToPlace(each.new_pod, each.volume, each.peer_nodes)

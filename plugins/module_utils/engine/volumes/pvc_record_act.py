@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import time
 import typing as t
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 
 from ...base.errors import Conflict, call_or_return_failure
@@ -33,9 +34,9 @@ RETRY_INTERVAL_SECONDS = 0.5
 def record_pvcs_on_statefulset(
     observer: Observer,
     check_mode: bool,
-    discarded: t.Collection[int] = (),
+    discarded: Collection[int] = (),
     is_vouched_for: bool = False,
-    before_accepting_loss: t.Callable[[], None] = lambda: None,
+    before_accepting_loss: Callable[[], None] = lambda: None,
 ) -> PvcRecordUpdateResult:
     """Record in an annotation on the StatefulSet which PVC each member uses.
 
@@ -74,9 +75,9 @@ def record_pvcs_on_statefulset(
 def _try_to_record_pvcs_once(
     observer: Observer,
     check_mode: bool,
-    discarded: t.Collection[int],
+    discarded: Collection[int],
     is_vouched_for: bool,
-    before_accepting_loss: t.Callable[[], None],
+    before_accepting_loss: Callable[[], None],
 ) -> tuple[PvcRecordUpdateResult, bool]:
     """Make one attempt to record the members' PVCs on the StatefulSet.
 
@@ -129,7 +130,7 @@ def _try_to_record_pvcs_once(
     )
 
 
-def _find_message_loss(observer: Observer, observation: Observation, emptied: t.Sequence[int]) -> MessageLoss:
+def _find_message_loss(observer: Observer, observation: Observation, emptied: Sequence[int]) -> MessageLoss:
     """Return the messages that were on the earlier volumes of members that have started on other volumes."""
     nodes = {member.id: member.ordinal for member in observation.members if member.ordinal in emptied}
     if not nodes or not has_message_storage(PROFILES[observation.profile]):

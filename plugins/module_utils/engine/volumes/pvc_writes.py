@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 import contextlib
-import typing as t
+from collections.abc import Container, Mapping, Sequence
+from collections.abc import Set as AbstractSet
 
 from ...base.aliases import Object
 from ...base.errors import Conflict, Refused, retry_on_conflict
@@ -25,7 +26,7 @@ POLL_INTERVAL_SECONDS = 0.3  # how often to check whether the PVCs still have ow
 
 
 def write_data_annotations(
-    kube: Kube, namespace: str, annotations_by_pvc: t.Mapping[str, DataAnnotation], dry_run: bool = False
+    kube: Kube, namespace: str, annotations_by_pvc: Mapping[str, DataAnnotation], dry_run: bool = False
 ) -> list[str]:
     """Annotate PVCs with the server image and member count, and return the names of those that changed.
 
@@ -74,7 +75,7 @@ def delete_pvc(kube: Kube, pvc: Object, dry_run: bool = False) -> None:
     kube.delete({**pvc, "kind": PVC_KIND}, dry_run)
 
 
-def check_replaceable(kube: Kube, pvcs: t.Sequence[Object]) -> None:
+def check_replaceable(kube: Kube, pvcs: Sequence[Object]) -> None:
     """Raise PcError if these PVCs could not be deleted after their servers have stopped."""
     if pvcs:
         pods = kube.list_objects("Pod", pvcs[0]["metadata"]["namespace"]).items
@@ -85,7 +86,7 @@ def check_replaceable(kube: Kube, pvcs: t.Sequence[Object]) -> None:
 
 
 def set_pvc_retention_to_retain(
-    kube: Kube, statefulset: Object, pod_uids: t.AbstractSet[str], timeout_seconds: float
+    kube: Kube, statefulset: Object, pod_uids: AbstractSet[str], timeout_seconds: float
 ) -> None:
     """Set the PVC retention policy to Retain, and wait until neither the StatefulSet nor its pods own a PVC.
 
@@ -129,7 +130,7 @@ def set_pvc_retention_to_retain(
     )
 
 
-def _remove_owner_references(kube: Kube, pvc: Object, owner_uids: t.Container[str]) -> None:
+def _remove_owner_references(kube: Kube, pvc: Object, owner_uids: Container[str]) -> None:
     """Remove these owners from a PVC. Ignore a conflict, because the caller tries again on its next poll."""
     metadata = pvc["metadata"]
     remaining_owners = [owner for owner in metadata["ownerReferences"] if owner["uid"] not in owner_uids]

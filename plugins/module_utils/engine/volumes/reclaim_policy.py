@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import re
 import typing as t
+from collections.abc import Collection, Iterable, Sequence
 
 from ...base.aliases import Object
 from ...base.errors import Forbidden, Refused, call_or_return_failure, retry_on_conflict
@@ -38,8 +39,8 @@ _PVC_REPOSITORY = re.compile(r"^pvc:([-a-z0-9.]+)")
 class Retention(t.NamedTuple):
     """The PersistentVolumes that got the policy, and a warning if others could not get it."""
 
-    volumes: t.Sequence[str] = ()
-    warnings: t.Sequence[Reason] = ()
+    volumes: Sequence[str] = ()
+    warnings: Sequence[Reason] = ()
 
 
 def is_retain_requested(members: Object) -> bool:
@@ -77,7 +78,7 @@ def list_repository_pvcs(kube: Kube, namespace: str, name: str) -> set[str]:
     return {pvc for copy in copies for pvc in _PVC_REPOSITORY.findall(copy.location.repository)}
 
 
-def retain_repositories(kube: Kube, namespace: str, pvc_names: t.Collection[str], dry_run: bool) -> Retention:
+def retain_repositories(kube: Kube, namespace: str, pvc_names: Collection[str], dry_run: bool) -> Retention:
     """Retain the volumes of ``pvc:`` repositories. A failure is only a warning, so that backups go on."""
 
     def retain() -> Retention:
@@ -103,7 +104,7 @@ def list_needs_of_new_volumes(storage_class: Object | None) -> list[Need]:
     return [table.RETAIN_VOLUMES] if deletes else []
 
 
-def restore_delete_policy(kube: Kube, pvcs: t.Iterable[Object], dry_run: bool) -> list[str]:
+def restore_delete_policy(kube: Kube, pvcs: Iterable[Object], dry_run: bool) -> list[str]:
     """Let the volumes that were retained only against accidents go with these PVCs. Return their names.
 
     A volume that is no longer bound to its PVC stays retained.
@@ -120,7 +121,7 @@ def restore_delete_policy(kube: Kube, pvcs: t.Iterable[Object], dry_run: bool) -
 
 
 def _retain_bound_volumes(
-    kube: Kube, pvcs: t.Iterable[Object], outlives_destroy: bool, dry_run: bool
+    kube: Kube, pvcs: Iterable[Object], outlives_destroy: bool, dry_run: bool
 ) -> tuple[list[str], list[str]]:
     """Return the volumes that got the policy, and those that this account may not read or patch."""
     retained, denied = [], []
@@ -149,7 +150,7 @@ def _patch_volume(kube: Kube, pvc: Object, patch: Object, dry_run: bool) -> None
     retry_on_conflict(lambda: patch_pv_after_owner_check(kube, volume, patch, owner.__eq__, dry_run))
 
 
-def _build_warning(volumes: t.Sequence[str], last_hint: str = "") -> Reason:
+def _build_warning(volumes: Sequence[str], last_hint: str = "") -> Reason:
     text = (
         f"Deleting a PVC or the namespace could delete the data: {len(volumes)} PersistentVolume(s) are not"
         " known to have the reclaim policy Retain, and this account may not read or may not patch them."

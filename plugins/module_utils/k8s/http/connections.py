@@ -14,6 +14,7 @@ import socket
 import ssl
 import typing as t
 import warnings
+from collections.abc import Mapping
 from urllib.parse import urlsplit
 
 from ...base import compat
@@ -49,7 +50,7 @@ class Connection(t.NamedTuple):
         """Return a value that is equal for two connections only if they use the same credentials."""
         return self.settings.build_headers(), self.client_cert, self.ca_cert
 
-    def build_headers(self, extra: t.Mapping[str, str]) -> urllib3.HTTPHeaderDict:
+    def build_headers(self, extra: Mapping[str, str]) -> urllib3.HTTPHeaderDict:
         """Return the headers of a request: those that identify the user, and ``extra``."""
         headers = urllib3.response.HTTPHeaderDict(extra)  # urllib3 1.26 does not export the class
         for name, value in self.settings.build_headers():
@@ -58,7 +59,7 @@ class Connection(t.NamedTuple):
         return headers
 
 
-def open_connection(options: t.Mapping[str, t.Any]) -> Connection:
+def open_connection(options: Mapping[str, t.Any]) -> Connection:
     """Open a connection pool to the API server that the options and the environment specify.
 
     :raises BadInput: ``K8S_AUTH_HOST`` would override the ``context`` or ``kubeconfig`` option.

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable, Mapping
 
 from ...base.errors import Unreachable
 
@@ -17,11 +18,11 @@ class PodRequest(t.NamedTuple):
     port: int
     path: str
     body: bytes | None
-    headers: t.Mapping[str, str]
+    headers: Mapping[str, str]
     max_bytes: int
     retry: bool
     timeout_seconds: float
-    sink: t.Callable[[bytes], None] | None
+    sink: Callable[[bytes], None] | None
 
     @property
     def method(self) -> str:

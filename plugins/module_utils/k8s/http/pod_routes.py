@@ -16,6 +16,7 @@ import re
 import threading
 import time
 import typing as t
+from collections.abc import Callable
 from concurrent.futures import FIRST_COMPLETED, Future, wait
 
 from ...base.errors import Unreachable
@@ -26,7 +27,7 @@ from .transport import ConnectionLost, Transport
 if t.TYPE_CHECKING:
     from .port_forward import PortForwarder
 
-Send: t.TypeAlias = t.Callable[[PodRequest], HttpResponse]
+Send: t.TypeAlias = Callable[[PodRequest], HttpResponse]
 PodKey: t.TypeAlias = tuple[str, str]  # namespace and name
 PortKey: t.TypeAlias = tuple[PodKey, int]
 

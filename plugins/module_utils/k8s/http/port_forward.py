@@ -22,6 +22,7 @@ import threading
 import time
 import typing as t
 import weakref
+from collections.abc import Iterable
 
 from ...base.errors import Unreachable, end_sentence
 from ...base.redact import format_safe_excerpt
@@ -270,7 +271,7 @@ class PortForwarder:
         raise PortForwardUnavailable(f"the API server answered with HTTP {response.status} ({detail})")
 
 
-def _close_tunnels(tunnel_lists: t.Iterable[list[Tunnel]]) -> None:
+def _close_tunnels(tunnel_lists: Iterable[list[Tunnel]]) -> None:
     for tunnels in list(tunnel_lists):
         for tunnel in list(tunnels):
             tunnel.socket.close()

@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import re
 import typing as t
+from collections.abc import Mapping
 from urllib.parse import quote, urlencode
 
 from ...base.aliases import Object
@@ -123,7 +124,7 @@ class HttpResponse(t.NamedTuple):
     """An HTTP response whose body has been read."""
 
     status: int
-    headers: t.Mapping[str, str]
+    headers: Mapping[str, str]
     body: bytes
 
 
@@ -137,7 +138,7 @@ def build_api_path(
     kind: str,
     namespace: str = "",
     name: str = "",
-    query: t.Mapping[str, str] | None = None,
+    query: Mapping[str, str] | None = None,
     subresource: str = "",
 ) -> str:
     """Return the API path of an object or of its subresource.

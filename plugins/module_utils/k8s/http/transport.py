@@ -11,6 +11,7 @@ import threading
 import time
 import typing as t
 import zlib
+from collections.abc import Callable, Mapping
 
 from ...base.errors import PcError, Unauthorized
 from ..login import auth, credential_expiry, credentials
@@ -55,7 +56,7 @@ class UpgradedResponse(HttpResponse):
 class Transport:
     """A thread-safe sender of HTTP requests to one API server."""
 
-    def __init__(self, options: t.Mapping[str, t.Any], request_timeout: float) -> None:
+    def __init__(self, options: Mapping[str, t.Any], request_timeout: float) -> None:
         """Open the connection.
 
         :param options: kubernetes.core's connection options.
@@ -151,7 +152,7 @@ class Transport:
         method: str,
         path: str,
         data: bytes | None,
-        headers: t.Mapping[str, str],
+        headers: Mapping[str, str],
         is_idempotent: bool,
         is_proxied: bool = False,
         max_bytes: int = 1 << 26,
@@ -210,10 +211,10 @@ class Transport:
         method: str,
         path: str,
         data: bytes | None,
-        headers: t.Mapping[str, str],
+        headers: Mapping[str, str],
         timeout_seconds: float,
         max_bytes: int,
-        sink: t.Callable[[bytes], None] | None,
+        sink: Callable[[bytes], None] | None,
     ) -> HttpResponse:
         """Send a read like ``send_once``, but repeat it while the API server throttles it with HTTP 429."""
         deadline = time.monotonic() + timeout_seconds
@@ -261,10 +262,10 @@ class Transport:
         method: str,
         path: str,
         data: bytes | None,
-        headers: t.Mapping[str, str],
+        headers: Mapping[str, str],
         timeout_seconds: float,
         max_bytes: int,
-        sink: t.Callable[[bytes], None] | None = None,
+        sink: Callable[[bytes], None] | None = None,
         is_idempotent: bool = False,
     ) -> HttpResponse:
         """Send a request once and read at most ``max_bytes`` of the response.
@@ -305,10 +306,10 @@ class Transport:
         method: str,
         path: str,
         data: bytes | None,
-        headers: t.Mapping[str, str],
+        headers: Mapping[str, str],
         timeout_seconds: float,
         max_bytes: int,
-        sink: t.Callable[[bytes], None] | None,
+        sink: Callable[[bytes], None] | None,
     ) -> HttpResponse:
         with self._request_count_lock:
             self.request_count += 1
@@ -376,7 +377,7 @@ def _read_body(
     response: urllib3.BaseHTTPResponse,
     max_bytes: int,
     deadline: float,
-    sink: t.Callable[[bytes], None] | None,
+    sink: Callable[[bytes], None] | None,
 ) -> bytes:
     """Read at most ``max_bytes`` of the body, and fail at ``deadline`` even if data is still arriving.
 

@@ -12,6 +12,7 @@ import base64
 import json
 import os
 import typing as t
+from collections.abc import Mapping, Sequence
 from urllib.parse import quote, urlsplit
 
 from ...base.aliases import Object, ReadOnlyDict
@@ -45,9 +46,9 @@ class Impersonation(t.NamedTuple):
     """The identity that requests act as. All fields are empty if they act as the authenticated user."""
 
     user: str = ""
-    groups: t.Sequence[str] = ()
+    groups: Sequence[str] = ()
     uid: str = ""
-    extra: t.Mapping[str, t.Sequence[str]] = {}
+    extra: Mapping[str, Sequence[str]] = {}
 
     def build_headers(self) -> list[tuple[str, str]]:
         """Return the HTTP headers as (name, value) pairs. A name is repeated for each of its values."""
@@ -77,7 +78,7 @@ class ConnectionSettings(t.NamedTuple):
     basic_auth: str = ""  # username:password
     impersonation: Impersonation = Impersonation()
     proxy: str = ""  # URL
-    proxy_headers: t.Mapping[str, str] = {}  # the option proxy_headers
+    proxy_headers: Mapping[str, str] = {}  # the option proxy_headers
     plugin_context: Context | None = None  # set if this context's credential plugin provides the credentials
     is_auto_renewed: bool = False  # the credentials are replaced before they expire
     missing_credentials: str = ""  # why there are no credentials, and what to do
@@ -341,7 +342,7 @@ def _build_pod_context(env: ReadOnlyDict) -> Context:
     )
 
 
-def _select_context_in_pod(documents: t.Sequence[Document], origin: str, env: ReadOnlyDict) -> Context:
+def _select_context_in_pod(documents: Sequence[Document], origin: str, env: ReadOnlyDict) -> Context:
     """Choose between a kubeconfig that no option names and the pod's service account.
 
     :raises Refused: the two lead to different API servers. kubectl would use the kubeconfig, and
@@ -389,7 +390,7 @@ def _choose_login_without_token(
     """Return the settings with the user's credential plugin, or else with a password."""
     user = context.user
     for key in credential_plugins.PLUGIN_KEYS:
-        if not isinstance(user.fields.get(key) or {}, t.Mapping):
+        if not isinstance(user.fields.get(key) or {}, Mapping):
             raise user.build_type_error(key, "a mapping")
     # kubectl does not run an exec plugin if the user has a client certificate.
     if user.fields.get("auth-provider") or (user.fields.get("exec") and not has_cert):
@@ -418,7 +419,7 @@ def _read_impersonation(options: ReadOnlyDict, env: ReadOnlyDict, user: Entry) -
     groups = get_option(options, env, "impersonate_groups") or []
     groups = [group.strip() for group in (groups.split(",") if isinstance(groups, str) else groups)]
     extra = user.fields.get("as-user-extra") or {}
-    if not isinstance(extra, t.Mapping):
+    if not isinstance(extra, Mapping):
         raise user.build_type_error("as-user-extra", "a mapping")
     impersonation = Impersonation(
         str(get_option(options, env, "impersonate_user") or user.get_text("as")).strip(),

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import base64
 import re
-import typing as t
+from collections.abc import Iterator
 from datetime import datetime
 
 from ...base.compat import UTC
@@ -81,7 +81,7 @@ def _parse_certificate_expiry(der: bytes) -> datetime:
     return expiry.replace(tzinfo=UTC)
 
 
-def _iter_der_elements(data: bytes) -> t.Iterator[tuple[int, bytes]]:
+def _iter_der_elements(data: bytes) -> Iterator[tuple[int, bytes]]:
     """Yield the tag and content of each consecutive DER element."""
     offset = 0
     while offset < len(data):

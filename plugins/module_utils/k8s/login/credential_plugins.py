@@ -11,7 +11,7 @@ import logging
 import os
 import shutil
 import threading
-import typing as t
+from collections.abc import Mapping
 from concurrent.futures import Future, wait
 
 from ...base.aliases import Object
@@ -40,7 +40,7 @@ def describe_missing_command(context: Context) -> str:
     fields = build_plugin_fields(context)
     plugin = fields.get("exec", {})
     command = str(plugin.get("command") or "")
-    variables = [item for item in plugin.get("env") or () if isinstance(item, t.Mapping)]
+    variables = [item for item in plugin.get("env") or () if isinstance(item, Mapping)]
     path = next((item.get("value") for item in variables if item.get("name") == "PATH"), None)
     if not command or "auth-provider" in fields or shutil.which(command, path=path):
         return ""

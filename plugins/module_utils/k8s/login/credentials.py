@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import tempfile
 import typing as t
+from collections.abc import Iterable, Iterator
 
 from ...base.redact import Redactor
 
@@ -14,7 +15,7 @@ T = t.TypeVar("T")
 _used_secrets: set[str] = set()  # includes credentials that have been replaced since
 
 
-def remember_secrets(secrets: t.Iterable[str]) -> None:
+def remember_secrets(secrets: Iterable[str]) -> None:
     """Add tokens and passwords to those that ``hide_secrets`` hides."""
     _used_secrets.update(secrets)
 
@@ -38,7 +39,7 @@ def read_pem(pem: str | bytes | None) -> bytes:
 
 
 @contextlib.contextmanager
-def provide_pem_file(pem: str | bytes) -> t.Iterator[str]:
+def provide_pem_file(pem: str | bytes) -> Iterator[str]:
     """Yield a path to the PEM data. Content given as bytes is written to a temporary file."""
     if not isinstance(pem, bytes):
         yield pem

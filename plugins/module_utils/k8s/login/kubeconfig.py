@@ -17,6 +17,7 @@ import difflib
 import json
 import os
 import typing as t
+from collections.abc import Mapping, Sequence
 
 from ...base import compat
 from ...base.aliases import ReadOnlyDict
@@ -55,7 +56,7 @@ class Document(t.NamedTuple):
     def list_entries(self, kind: str) -> list[ReadOnlyDict]:
         """Return the named entries of one kind: ``context``, ``cluster`` or ``user``."""
         entries = self.content.get(f"{kind}s") or []
-        if not isinstance(entries, list) or not all(isinstance(entry, t.Mapping) for entry in entries):
+        if not isinstance(entries, list) or not all(isinstance(entry, Mapping) for entry in entries):
             raise build_settings_error(
                 f"The {kind}s in kubeconfig {self.label} are not a list of named entries.",
                 REFETCH_KUBECONFIG_HINT,
@@ -72,7 +73,7 @@ class Entry(t.NamedTuple):
     def get_text(self, key: str) -> str:
         """Return a field as a string, or an empty string if the field is not set."""
         value = self.fields.get(key)
-        if isinstance(value, (t.Mapping, list)):
+        if isinstance(value, (Mapping, list)):
             raise self.build_type_error(key, "a string")
         return "" if value is None else str(value)
 
@@ -174,7 +175,7 @@ def parse_kubeconfig(data: bytes, label: str) -> ReadOnlyDict:
             content = json.loads(text)
     if content is None:
         content = _parse_first_yaml_document(text, label)
-    if not isinstance(content, t.Mapping):
+    if not isinstance(content, Mapping):
         raise build_settings_error(f"File {label} is not a valid kubeconfig.", OTHER_KUBECONFIG_HINT)
     return content
 
@@ -223,7 +224,7 @@ def read_documents(kubeconfig: object, origin: str, missing_ok: bool = False) ->
     :param origin: the option or variable that names the files.
     :param missing_ok: return an empty list instead of failing if no file has any content.
     """
-    if isinstance(kubeconfig, t.Mapping):
+    if isinstance(kubeconfig, Mapping):
         return [Document(kubeconfig)]
     if not isinstance(kubeconfig, str):
         raise build_settings_error(
@@ -253,7 +254,7 @@ def read_documents(kubeconfig: object, origin: str, missing_ok: bool = False) ->
     raise build_settings_error(f"{description} does not exist.", OTHER_KUBECONFIG_HINT)
 
 
-def find_current_context(documents: t.Sequence[Document]) -> str:
+def find_current_context(documents: Sequence[Document]) -> str:
     """Return the name of the current context, or an empty string if there is none.
 
     :raises Refused: several files name different current contexts.
@@ -274,7 +275,7 @@ def find_current_context(documents: t.Sequence[Document]) -> str:
     return current[0][0] if current else ""
 
 
-def select_context(documents: t.Sequence[Document], requested: str) -> Context:
+def select_context(documents: Sequence[Document], requested: str) -> Context:
     """Return the context with the requested name, or the current context if ``requested`` is empty."""
     name = requested or find_current_context(documents)
     context = _find_entry(documents, "context", name) if name else None
@@ -295,7 +296,7 @@ def select_context(documents: t.Sequence[Document], requested: str) -> Context:
     return Context(name, cluster, user or Entry(), paths, "" if user else describe_missing("user"))
 
 
-def _find_entry(documents: t.Sequence[Document], kind: str, name: str) -> Entry | None:
+def _find_entry(documents: Sequence[Document], kind: str, name: str) -> Entry | None:
     """Return the entry from the first kubeconfig that defines this name, or None."""
     for document in documents:
         matches = [entry for entry in document.list_entries(kind) if str(entry.get("name")) == name]
@@ -306,13 +307,13 @@ def _find_entry(documents: t.Sequence[Document], kind: str, name: str) -> Entry 
             )
         if matches:
             fields = matches[0].get(kind) or {}
-            if not isinstance(fields, t.Mapping):
+            if not isinstance(fields, Mapping):
                 raise Entry({}, document).build_type_error(f"{kind} {name}", "a mapping")
             return Entry(fields, document)
     return None
 
 
-def _build_missing_context_error(documents: t.Sequence[Document], name: str) -> Unreachable:
+def _build_missing_context_error(documents: Sequence[Document], name: str) -> Unreachable:
     label = os.pathsep.join(document.label for document in documents)
     names = [str(entry.get("name")) for document in documents for entry in document.list_entries("context")]
     if not names:

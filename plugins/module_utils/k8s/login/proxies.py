@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import ipaddress
 import sys
-import typing as t
+from collections.abc import Mapping
 from urllib.parse import unquote, urlsplit
 
 from .kubeconfig import build_settings_error
@@ -16,7 +16,7 @@ PROXY_SCHEMES = ("http", "https", "socks4", "socks4a", "socks5", "socks5h")
 
 
 def choose_proxy(
-    server: str, proxy_option: str, no_proxy_option: str, kubeconfig_proxy: str, env: t.Mapping[str, str]
+    server: str, proxy_option: str, no_proxy_option: str, kubeconfig_proxy: str, env: Mapping[str, str]
 ) -> str:
     """Return the URL of the proxy for this API server, or an empty string for a direct connection.
 
@@ -47,7 +47,7 @@ def get_url_credentials(url: str) -> str:
     return unquote(f"{parts.username}:{parts.password or ''}") if parts.username else ""
 
 
-def _read_system_proxies(env: t.Mapping[str, str]) -> dict[str, str]:
+def _read_system_proxies(env: Mapping[str, str]) -> dict[str, str]:
     """Return the proxy for each URL scheme, and the exceptions under the key ``no``."""
     proxies = {
         name.lower().removesuffix("_proxy"): env[name].strip()

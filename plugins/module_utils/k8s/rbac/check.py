@@ -10,7 +10,7 @@ only if a SelfSubjectAccessReview denies it too.
 from __future__ import annotations
 
 import contextlib
-import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
 from ...base.aliases import Object
@@ -23,7 +23,7 @@ PARALLEL_REVIEWS = 8
 NO_NAMESPACE = "no.namespace"
 
 
-def require_permissions(kube: Kube, target: Target, needs: t.Sequence[Need]) -> None:
+def require_permissions(kube: Kube, target: Target, needs: Sequence[Need]) -> None:
     """Raise Forbidden unless the account has every permission of the needs that are certain.
 
     The error names every missing permission, also of the possible needs, and the file that grants them all.
@@ -38,7 +38,7 @@ def require_permissions(kube: Kube, target: Target, needs: t.Sequence[Need]) -> 
     raise Forbidden(" ".join(sentences), _build_hint(kube, target, missing, possible.values()))
 
 
-def find_missing_permissions(kube: Kube, target: Target, needs: t.Iterable[Need]) -> dict[Permission, Need]:
+def find_missing_permissions(kube: Kube, target: Target, needs: Iterable[Need]) -> dict[Permission, Need]:
     """Return each permission that the API server denies, with the need of the lowest Role that has it."""
     need_by_permission: dict[Permission, Need] = {}
     for need in sorted(needs, key=lambda need: ROLES.index(need.role)):
@@ -85,7 +85,7 @@ def _describe_account(kube: Kube) -> str:
     return "This account"
 
 
-def _describe(permissions: t.Iterable[Permission]) -> list[str]:
+def _describe(permissions: Iterable[Permission]) -> list[str]:
     """Return a sentence for each namespace, such as "In namespace a: get, list pods; patch leases."."""
     verbs: dict[str, dict[str, list[str]]] = {}
     for each in permissions:
@@ -100,7 +100,7 @@ def _describe(permissions: t.Iterable[Permission]) -> list[str]:
 
 
 def _build_hint(
-    kube: Kube, target: Target, missing: t.Mapping[Permission, Need], possible: t.Iterable[Need]
+    kube: Kube, target: Target, missing: Mapping[Permission, Need], possible: Iterable[Need]
 ) -> str:
     role = max((need.role for need in missing.values()), key=ROLES.index)
     namespaces = sorted(

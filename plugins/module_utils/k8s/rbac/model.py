@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import enum
 import typing as t
+from collections.abc import Iterable
 
 from ...base.aliases import Object
 
@@ -104,6 +105,6 @@ class Need(t.NamedTuple):
         return self._replace(is_certain=False)
 
 
-def render_rules(needs: t.Iterable[Need], scope: Scope, target: Target) -> list[Object]:
+def render_rules(needs: Iterable[Need], scope: Scope, target: Target) -> list[Object]:
     """Return the entries of a Role that meets these needs in one scope."""
     return [rule.render(target) for need in needs for rule in need.rules if rule.scope is scope]

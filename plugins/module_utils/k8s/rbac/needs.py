@@ -8,13 +8,13 @@ the first write. A module that only reads has no needs: it fails at the first de
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Callable, Sequence
 
 from ...base.aliases import Options
 from . import table
 from .model import Need
 
-ListNeeds = t.Callable[[Options], t.Sequence[Need]]
+ListNeeds = Callable[[Options], Sequence[Need]]
 
 # These write only inside the cluster's namespace.
 _OPERATION = (

@@ -8,7 +8,7 @@ docs/permissions (``make reference``) all come from it.
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable, Sequence
 from functools import partial
 
 from .model import ADMIN, BACKUP, OBSERVER, OPERATOR, Need, Rule, Scope
@@ -39,13 +39,13 @@ def _move(scope: Scope, rules: tuple[Rule, ...]) -> list[Rule]:
     return [rule._replace(scope=scope) for rule in rules]
 
 
-def read_secrets(names: t.Iterable[str]) -> Need:
+def read_secrets(names: Iterable[str]) -> Need:
     """Return the need to read these Secrets, whose names the user has chosen. No name gives no rule."""
     joined = " ".join(names).strip()  # an empty list in a rule would mean all Secrets
     return Need(OPERATOR, "read Secrets", (_in_namespace("", "secrets", "get", joined),) if joined else ())
 
 
-def forward_ports(pods: t.Sequence[str]) -> Need:
+def forward_ports(pods: Sequence[str]) -> Need:
     """Return the need to forward ports of only these pods."""
     rules = tuple(rule._replace(names=" ".join(pods)) for rule in FORWARD_PORTS.rules)
     return FORWARD_PORTS._replace(rules=rules)

@@ -11,6 +11,7 @@ from __future__ import annotations
 import posixpath
 import re
 import typing as t
+from collections.abc import Collection, Iterable, Iterator
 
 from ...base.aliases import Object
 from ...base.errors import Refused
@@ -65,7 +66,7 @@ def build_affinity_for_volume(volume: Object) -> Object:
     return {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": selector}} if selector else {}
 
 
-def build_affinity_for_nodes(node_names: t.Iterable[str]) -> Object:
+def build_affinity_for_nodes(node_names: Iterable[str]) -> Object:
     """Return an affinity for these nodes. Unlike ``nodeName``, it lets the scheduler request a new volume."""
     terms = [
         {"matchFields": [{"key": "metadata.name", "operator": "In", "values": [name]}]} for name in node_names
@@ -81,7 +82,7 @@ def get_folder(volume: Object) -> str:
     return ""
 
 
-def list_volumes_sharing_folder(volume: Object, volumes: t.Iterable[Object]) -> list[str]:
+def list_volumes_sharing_folder(volume: Object, volumes: Iterable[Object]) -> list[str]:
     """Return the names of the other volumes that have this volume's folder on the same node."""
     folder = get_folder(volume)
     return sorted(
@@ -126,8 +127,8 @@ def format_manual_removal(volume: Object) -> str:
 
 
 def check_folders_are_free(
-    volumes: t.Collection[Object], namespace: str, pvc_names: t.Iterable[str], class_name: str | None
-) -> t.Iterator[Refused]:
+    volumes: Collection[Object], namespace: str, pvc_names: Iterable[str], class_name: str | None
+) -> Iterator[Refused]:
     """Yield an error for each new PVC whose new volume would get the folder of an existing volume."""
     references = [volume["spec"].get("claimRef") or {} for volume in volumes]
     reserved = {(each.get("namespace"), each.get("name")) for each in references if not each.get("uid")}
@@ -150,7 +151,7 @@ def check_folders_are_free(
                 yield Refused("folder_shared", text, hint)
 
 
-def check_folder_not_shared(volume: Object, volumes: t.Iterable[Object], action: str) -> list[Refused]:
+def check_folder_not_shared(volume: Object, volumes: Iterable[Object], action: str) -> list[Refused]:
     """Return an error if another volume has this volume's folder.
 
     :param action: a verb for the message, such as ``delete``.

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import contextlib
 import time
-import typing as t
+from collections.abc import Sequence
 
 from ...base.aliases import Object
 from ...base.errors import Forbidden, TimedOut, retry_on_conflict
@@ -120,7 +120,7 @@ def _wait_for_end_of_provisioning(kube: Kube, pvc: Object) -> Object | None:
     )
 
 
-def is_provisioner_working(events: t.Sequence[Object], waited_seconds: float) -> bool:
+def is_provisioner_working(events: Sequence[Object], waited_seconds: float) -> bool:
     """Return whether a PVC's Events show that a provisioner may be creating the PVC's volume right now."""
     attempts = failures = 0
     for event in events:

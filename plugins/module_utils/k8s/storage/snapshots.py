@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import contextlib
 import time
-import typing as t
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 from ...base.aliases import Log, Object
@@ -72,7 +72,7 @@ class VolumeSnapshotClient:
         return min(driver_classes)
 
     def create_and_wait_until_ready(
-        self, name: str, pvc_name: str, snapshot_class: str, labels: t.Mapping[str, str]
+        self, name: str, pvc_name: str, snapshot_class: str, labels: Mapping[str, str]
     ) -> ReadySnapshot:
         """Create a VolumeSnapshot of a PVC, and wait until it is ready to use.
 
@@ -85,7 +85,7 @@ class VolumeSnapshotClient:
         return self.wait_until_ready(name, labels)
 
     def create_and_wait_until_taken(
-        self, name: str, pvc_name: str, snapshot_class: str, labels: t.Mapping[str, str]
+        self, name: str, pvc_name: str, snapshot_class: str, labels: Mapping[str, str]
     ) -> None:
         """Create a VolumeSnapshot of a PVC, and wait until the CSI driver has taken the snapshot.
 
@@ -95,7 +95,7 @@ class VolumeSnapshotClient:
         self._wait_for_status_field(name, "creationTime", "readyToUse")
 
     def build_snapshot_object(
-        self, name: str, pvc_name: str, snapshot_class: str, labels: t.Mapping[str, str]
+        self, name: str, pvc_name: str, snapshot_class: str, labels: Mapping[str, str]
     ) -> Object:
         """Return the VolumeSnapshot object to create for a PVC."""
         spec = {"volumeSnapshotClassName": snapshot_class, "source": {"persistentVolumeClaimName": pvc_name}}
@@ -103,7 +103,7 @@ class VolumeSnapshotClient:
         return {"apiVersion": SNAPSHOT_API_VERSION, "kind": "VolumeSnapshot", "metadata": meta, "spec": spec}
 
     def import_snapshot(
-        self, name: str, handle: str, driver: str, labels: t.Mapping[str, str]
+        self, name: str, handle: str, driver: str, labels: Mapping[str, str]
     ) -> ReadySnapshot:
         """Create a VolumeSnapshot and a VolumeSnapshotContent for a snapshot in the storage backend.
 
@@ -148,7 +148,7 @@ class VolumeSnapshotClient:
             content_name = f"{self.namespace}-{name}-{number}"
         return content_name
 
-    def wait_until_ready(self, name: str, labels: t.Mapping[str, str]) -> ReadySnapshot:
+    def wait_until_ready(self, name: str, labels: Mapping[str, str]) -> ReadySnapshot:
         """Wait until a VolumeSnapshot is ready to use, then set its deletion policy to Retain.
 
         The stored snapshot then survives the deletion of the namespace.
@@ -226,7 +226,7 @@ class VolumeSnapshotClient:
         return snapshot
 
     def _retain_snapshot_content(
-        self, name: str, content_name: str, labels: t.Mapping[str, str]
+        self, name: str, content_name: str, labels: Mapping[str, str]
     ) -> ReadySnapshot:
         """Label the VolumeSnapshotContent and set its deletion policy to Retain.
 
@@ -243,7 +243,7 @@ class VolumeSnapshotClient:
         )
 
     def annotate_snapshot_content(
-        self, content_name: str, snapshot_name: str, annotations: t.Mapping[str, str]
+        self, content_name: str, snapshot_name: str, annotations: Mapping[str, str]
     ) -> None:
         """Add annotations to a VolumeSnapshotContent, where they survive the deletion of the namespace.
 
@@ -277,7 +277,7 @@ class VolumeSnapshotClient:
         if content is not None:
             self.kube.delete({**content, "kind": "VolumeSnapshotContent"})
 
-    def delete_objects_and_their_data(self, objects: t.Iterable[Object]) -> None:
+    def delete_objects_and_their_data(self, objects: Iterable[Object]) -> None:
         """Delete the objects in the given order, including the volumes and stored snapshots behind them."""
         for obj in objects:
             if obj["kind"] == "VolumeSnapshot":

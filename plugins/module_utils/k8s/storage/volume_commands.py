@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import json
-import typing as t
+from collections.abc import Iterable
 
 from ...base.aliases import Object
 from .volume_specs import build_reclaim_policy_patch
@@ -21,7 +21,7 @@ def format_retain_pv_command(name: str) -> str:
     return _format_patch_pv_command(name, build_reclaim_policy_patch("Retain"))
 
 
-def format_unbind_pv_command(names: t.Iterable[str]) -> str:
+def format_unbind_pv_command(names: Iterable[str]) -> str:
     """Return the kubectl command that removes the old PVC's UID from each PersistentVolume's ``claimRef``.
 
     Each volume can then bind to a new PVC that has the same name as the old PVC.

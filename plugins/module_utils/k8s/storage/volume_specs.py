@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping
 
 from ...base.aliases import Object, ReadOnlyDict
 
@@ -46,7 +47,7 @@ def build_pv_deletion_patch(resource_version: str, pvc_uid: str) -> Object:
 
 
 def build_pvc(
-    namespace: str, name: str, labels: t.Mapping[str, str], settings: ReadOnlyDict, snapshot_name: str = ""
+    namespace: str, name: str, labels: Mapping[str, str], settings: ReadOnlyDict, snapshot_name: str = ""
 ) -> Object:
     """Return a PVC object for an empty volume, or for a volume restored from a VolumeSnapshot.
 
@@ -78,4 +79,4 @@ class ReadySnapshot(t.NamedTuple):
     handle: str
     driver: str
     restore_size_bytes: int  # minimum size of a volume restored from the snapshot; 0 if unknown
-    node_label: t.Mapping[str, str] = {}  # selects the only node that has the snapshot; empty if none does
+    node_label: Mapping[str, str] = {}  # selects the only node that has the snapshot; empty if none does

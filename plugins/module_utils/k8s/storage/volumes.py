@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
+from collections.abc import Callable
 
 from ...base.aliases import Object
 from ...base.errors import Conflict, Forbidden, Refused, raise_first, retry_on_conflict
@@ -32,7 +33,7 @@ def get_claim_ref(volume: Object) -> ClaimRef:
     return ClaimRef(*(str(claim_ref.get(field) or "") for field in ClaimRef._fields))
 
 
-def make_claim_ref_matcher(pvc: ClaimRef) -> t.Callable[[ClaimRef], bool]:
+def make_claim_ref_matcher(pvc: ClaimRef) -> Callable[[ClaimRef], bool]:
     """Return a predicate that checks whether a volume's ``claimRef`` refers to this PVC."""
 
     def refers_to_pvc(ref: ClaimRef) -> bool:
@@ -56,7 +57,7 @@ def is_bound_after_pvc_deletion(volume: Object, pvc: Object) -> bool:
 
 
 def patch_pv_after_owner_check(
-    kube: Kube, name: str, patch: Object, is_own_pvc: t.Callable[[ClaimRef], bool], dry_run: bool = False
+    kube: Kube, name: str, patch: Object, is_own_pvc: Callable[[ClaimRef], bool], dry_run: bool = False
 ) -> None:
     """Patch a PersistentVolume after checking that it belongs to the expected PVC.
 

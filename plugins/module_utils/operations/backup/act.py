@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import time
 import typing as t
+from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 
@@ -69,7 +70,7 @@ def create_backup(
     ctx: ModuleContext,
     backup_run: BackupRun,
     signing_keys: SigningKeys,
-    existing: t.Sequence[StoredBackup],
+    existing: Sequence[StoredBackup],
     is_key_new: bool,
 ) -> CreatedBackup:
     """Copy and verify the volumes, then sign and store the manifest. Independent Jobs run side by side.
@@ -148,7 +149,7 @@ def _open_storage(backup_run: BackupRun, is_key_new: bool) -> None:
 
 
 def _open_storage_and_capture(
-    ctx: ModuleContext, backup_run: BackupRun, previous_bytes: t.Mapping[int, int], is_in_use: bool
+    ctx: ModuleContext, backup_run: BackupRun, previous_bytes: Mapping[int, int], is_in_use: bool
 ) -> CapturedVolumes:
     """Open the storage, and copy the volumes. Only VolumeSnapshots do not have to wait for the storage.
 

@@ -4,8 +4,8 @@
 
 from __future__ import annotations
 
-import typing as t
 from collections import Counter
+from collections.abc import Mapping
 from dataclasses import replace
 
 from ...backups import coverage, layout, manifests
@@ -120,7 +120,7 @@ def _describe_difference(captured: CapturedVolumes) -> Difference | None:
     return Difference(tuple(dict.fromkeys(findings or [cause])), tuple(sorted(restorable)))
 
 
-def _explain_unusable_copy(captured: CapturedVolumes, ordinal: int, groups: t.Mapping[str, RaftGroup]) -> str:
+def _explain_unusable_copy(captured: CapturedVolumes, ordinal: int, groups: Mapping[str, RaftGroup]) -> str:
     """Return why a member cannot be restored from its own copy, or an empty string if it can.
 
     This check ignores how the copy relates to the copies of the other members.

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import contextlib
-import typing as t
+from collections.abc import Iterable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 
@@ -53,12 +53,12 @@ class BrokerVolumeCopy(VolumeCopy):
         selector = {"matchLabels": names.build_selector_labels(self.settings.name)}
         return spread.build_preferred_anti_affinity(selector, (HOSTNAME_LABEL,))
 
-    def read_end_offsets(self, shards: t.Iterable[Shard]) -> None:
+    def read_end_offsets(self, shards: Iterable[Shard]) -> None:
         """Remember where some topics end, which a restore test expects the copy to reach."""
         own = sorted(each for each in shards if each.leader == BROKER_ID and not each.in_memory)
         self.end_offsets = self._read_ends(own[:: len(own) // MAX_SAMPLED_SHARDS + 1]) or {}
 
-    def _read_ends(self, shards: t.Sequence[Shard]) -> dict[Shard, int] | None:
+    def _read_ends(self, shards: Sequence[Shard]) -> dict[Shard, int] | None:
         """Return the end of each shard that has messages; None if the broker cannot be asked."""
         observer, pod = self.run.raft_monitor.observer, self.member.pod
         if pod is None or not pod.ready:

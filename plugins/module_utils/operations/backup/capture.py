@@ -9,6 +9,7 @@ store messages, whose records differ, or whose snapshots are lost with their nod
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 
@@ -55,7 +56,7 @@ class CapturedVolumes:
     broker_omission: str = ""  # why no copy of the managed broker's volume could be started
     is_one_member_enough: bool = False
 
-    def build_copy_set(self, log_ends: t.Mapping[int, LogEndsByGroup]) -> VolumeCopySet:
+    def build_copy_set(self, log_ends: Mapping[int, LogEndsByGroup]) -> VolumeCopySet:
         """Return the facts needed to choose which volume copy each member is restored from.
 
         :param log_ends: for each usable copy, by ordinal, the last log index of each raft group.
@@ -86,7 +87,7 @@ class CapturedVolumes:
 
 
 def capture_volumes(
-    run: BackupRun, previous_bytes: t.Mapping[int, int], wait_for_storage: t.Callable[[], None] = lambda: None
+    run: BackupRun, previous_bytes: Mapping[int, int], wait_for_storage: Callable[[], None] = lambda: None
 ) -> CapturedVolumes:
     """Copy the members' volumes and return the copies.
 
@@ -159,7 +160,7 @@ def verify_volumes(run: BackupRun, captured: CapturedVolumes, statefulset: Objec
 
 
 def plan_volumes(
-    run: BackupRun, main_copy: CopyContext, previous_bytes: t.Mapping[int, int]
+    run: BackupRun, main_copy: CopyContext, previous_bytes: Mapping[int, int]
 ) -> CapturedVolumes:
     """Return the volumes to copy. Nothing is written."""
     observation, health = main_copy.state_before
@@ -194,9 +195,7 @@ def _list_shards(run: BackupRun, observation: Observation) -> list[Shard] | None
     return None if placement is None else list(placement.shards)
 
 
-def _try_capture_volumes(
-    run: BackupRun, previous_bytes: t.Mapping[int, int], attempt: int
-) -> CapturedVolumes:
+def _try_capture_volumes(run: BackupRun, previous_bytes: Mapping[int, int], attempt: int) -> CapturedVolumes:
     main_member, commit_indexes, state_before = run.raft_monitor.wait_for_caught_up_voter()
     main_copy = CopyContext(main_member, commit_indexes, state_before, state_before)
     captured = plan_volumes(run, main_copy, previous_bytes)
@@ -222,7 +221,7 @@ def _try_capture_volumes(
 
 
 def _plan_secondary_volume_copy(
-    run: BackupRun, member: Member, is_caught_up: bool, previous_bytes: t.Mapping[int, int]
+    run: BackupRun, member: Member, is_caught_up: bool, previous_bytes: Mapping[int, int]
 ) -> VolumeCopy:
     """Return a VolumeCopy for one of the members that are copied in addition to the main member.
 
@@ -275,7 +274,7 @@ def _capture_followers_then_leaders(run: BackupRun, captured: CapturedVolumes, a
             }
 
 
-def _read_log_indexes(run: BackupRun, ordinals: t.Iterable[int]) -> LogIndexes:
+def _read_log_indexes(run: BackupRun, ordinals: Iterable[int]) -> LogIndexes:
     """Return the last log indexes of the members that respond. The members are queried in the given order."""
     observer = run.raft_monitor.observer
     indexes = {}
@@ -286,7 +285,7 @@ def _read_log_indexes(run: BackupRun, ordinals: t.Iterable[int]) -> LogIndexes:
     return indexes
 
 
-def _find_highest_log_indexes(indexes: LogIndexes, minimums: t.Mapping[str, int]) -> dict[str, int]:
+def _find_highest_log_indexes(indexes: LogIndexes, minimums: Mapping[str, int]) -> dict[str, int]:
     return {
         group: max([index, *(member_indexes.get(group, 0) for member_indexes in indexes.values())])
         for group, index in minimums.items()
@@ -317,7 +316,7 @@ def _name_owner(volume: VolumeCopy) -> str:
     return "broker" if isinstance(volume, BrokerVolumeCopy) else f"member {volume.member.ordinal}"
 
 
-def _run_in_parallel(step: t.Callable[[VolumeCopy], None], volumes: t.Sequence[VolumeCopy]) -> None:
+def _run_in_parallel(step: Callable[[VolumeCopy], None], volumes: Sequence[VolumeCopy]) -> None:
     """Run a step for every volume in parallel.
 
     The first volume runs in the calling thread, so that its cleanup runs when a signal arrives. If the step

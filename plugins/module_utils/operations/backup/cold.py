@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import contextlib
 import time
-import typing as t
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 
 from ...base.aliases import Object
@@ -149,7 +149,7 @@ def compute_max_log_growth(earlier: LogIndexByGroup, current: LogIndexByGroup) -
 
 
 @contextlib.contextmanager
-def block_evictions_until_healthy(ctx: ModuleContext, raft_monitor: RaftMonitor) -> t.Iterator[None]:
+def block_evictions_until_healthy(ctx: ModuleContext, raft_monitor: RaftMonitor) -> Iterator[None]:
     """Block evictions during a ``with`` block that stops a member, and until the member has rejoined.
 
     The PodDisruptionBudget would allow an eviction while the StatefulSet is scaled down. It would also
@@ -183,7 +183,7 @@ class ColdBackupScaler:
     kube: Kube
     namespace: str
     name: str
-    log: t.Callable[[str], None]
+    log: Callable[[str], None]
     waiter: Waiter
 
     def has_stopped_member(self) -> bool:

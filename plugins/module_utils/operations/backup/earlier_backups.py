@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterator, Sequence
 
 from ...backups import catalog, lineage
 from ...backups.manifests import StoredBackup
@@ -18,7 +18,7 @@ from ...records.names import get_restore_journal_config_map_name
 from .steps import BackupRun
 
 
-def find_previous(run: BackupRun, signed: t.Sequence[StoredBackup]) -> tuple[Manifest | None, bool]:
+def find_previous(run: BackupRun, signed: Sequence[StoredBackup]) -> tuple[Manifest | None, bool]:
     """Return the manifest that was written last, and whether the cluster was restored from that backup.
 
     A restore into a new namespace brings back one manifest. The next backup adds the repository's others.
@@ -42,7 +42,7 @@ def find_previous(run: BackupRun, signed: t.Sequence[StoredBackup]) -> tuple[Man
     return previous, previous is not None and previous.id == restored_id
 
 
-def _copy_manifests_from_repository(run: BackupRun) -> t.Iterator[Manifest]:
+def _copy_manifests_from_repository(run: BackupRun) -> Iterator[Manifest]:
     """Store and yield the signed manifests, oldest first, so that the next run completes a killed one."""
     for backup in reversed(run.store.list_backups(run.signing_keys, run.runner)):
         if backup.found_in == "repository" and catalog.is_finished_and_signed(backup, run.signing_keys):

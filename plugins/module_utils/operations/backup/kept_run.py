@@ -8,6 +8,7 @@ This is not part of ``destroy``, where an empty list of names would count as uns
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from ...backups import catalog, listing, local_snapshots, manifests
@@ -164,13 +165,13 @@ class _KeptStorage:
         destination = manifests.describe_destination(self.backups[name].manifest)
         return f"backup {name}: {state}, {row['bytes'] / 2**20:.1f} MiB in {destination}"
 
-    def is_last_usable_backup_among(self, item_names: t.Iterable[str]) -> bool:
+    def is_last_usable_backup_among(self, item_names: Iterable[str]) -> bool:
         """Return whether these names include every usable backup, and at least one."""
         rows = (catalog.build_backup_row(each, self._keys, 0) for each in self.backups.values())
         usable = {row["id"] for row in rows if row["counts"]}
         return bool(usable) and usable <= set(item_names)
 
-    def list_dependent_backups(self, item_names: t.Collection[str]) -> dict[str, list[str]]:
+    def list_dependent_backups(self, item_names: Collection[str]) -> dict[str, list[str]]:
         """Return, for each of these volumes that has any, the other backups whose snapshots depend on it."""
         others = [
             each
@@ -190,7 +191,7 @@ class _KeptStorage:
         """Return whether this is a kept volume whose PVC has no other volume in use."""
         return name in list_latest_kept_volumes(self._all_volumes.values())
 
-    def check_deletion(self, requested: t.Iterable[str]) -> t.Iterator[Refused]:
+    def check_deletion(self, requested: Iterable[str]) -> Iterator[Refused]:
         """Yield an error for each item that is in use, or that is not certainly this cluster's."""
         annotations = (self._statefulset or {}).get("metadata", {}).get("annotations") or {}
         recorded = {each.volume for each in (parse_pvc_bindings_annotation(annotations) or {}).values()}
@@ -219,7 +220,7 @@ class _KeptStorage:
                 volumes = self._ctx.kube.list_objects("PersistentVolume").items
                 yield from locations.check_folder_not_shared(volume.raw, volumes, "delete")
 
-    def delete(self, item_names: t.Sequence[str]) -> None:
+    def delete(self, item_names: Sequence[str]) -> None:
         """Delete these backups and volumes, with their data."""
         ctx, by_destination = self._ctx, dict[tuple[str, str], list[Manifest]]()
         for name in item_names:
@@ -244,7 +245,7 @@ class _KeptStorage:
                 self._store.delete_manifest(manifest.id, self._keys)
         self._wait_for_volumes([name for name in item_names if name in self.volumes])
 
-    def _wait_for_volumes(self, volume_names: t.Sequence[str]) -> None:
+    def _wait_for_volumes(self, volume_names: Sequence[str]) -> None:
         """Wait until Kubernetes has deleted the volumes, which it cannot do on every kind of storage."""
         for _attempt in self._runner.waiter.poll(POLL_SECONDS):
             left = [each for name in volume_names if (each := self._ctx.kube.get("PersistentVolume", name))]

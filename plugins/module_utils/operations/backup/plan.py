@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import copy
-import typing as t
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
 from ...backups.catalog import RetentionPolicy
@@ -161,14 +161,14 @@ def find_member_pvc(storage: StorageObservation, member: Member) -> Pvc | None:
     return storage.pvcs.get(member.pvc.name) if member.pvc else None
 
 
-def _check_no_pvc_expansion(pvc: Pvc) -> t.Iterator[Refused]:
+def _check_no_pvc_expansion(pvc: Pvc) -> Iterator[Refused]:
     for finding in check_pvc_resize_finished(pvc):
         yield finding.to_error()
 
 
 def _check_snapshot_support(
     pvc: Pvc, storage: StorageObservation, options: BackupOptions
-) -> t.Iterator[Refused]:
+) -> Iterator[Refused]:
     if options.source != "snapshot":
         return
     is_supported = model.can_snapshot_pvc(pvc, storage)
@@ -186,7 +186,7 @@ def _check_snapshot_support(
     yield Refused("no_snapshot_class", text)
 
 
-def _check_pvc_retention_policy(storage: StorageObservation, options: BackupOptions) -> t.Iterator[Refused]:
+def _check_pvc_retention_policy(storage: StorageObservation, options: BackupOptions) -> Iterator[Refused]:
     if (
         options.source == "cold"
         and storage.sts is not None
@@ -205,7 +205,7 @@ def _check_pvc_retention_policy(storage: StorageObservation, options: BackupOpti
 
 
 def check_source_volume_size(
-    files: t.Sequence[HashedFile], previous_bytes: int | None, options: BackupOptions
+    files: Sequence[HashedFile], previous_bytes: int | None, options: BackupOptions
 ) -> Refused | None:
     """Check that the volume to back up is not empty and has not shrunk to less than half its earlier size.
 

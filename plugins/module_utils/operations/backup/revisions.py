@@ -8,6 +8,7 @@ A restored cluster has one pod template. The backup stores the template that its
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterator, Mapping, Sequence
 
 from ...base.aliases import Object
 from ...base.errors import Refused
@@ -48,7 +49,7 @@ def list_canary_ordinals(observation: Observation) -> list[int]:
     return [each for each, name in revisions.items() if (name == sts.update_revision) != is_rollback]
 
 
-def check_update_is_at_rest(observation: Observation) -> t.Iterator[Refused]:
+def check_update_is_at_rest(observation: Observation) -> Iterator[Refused]:
     """Yield a failed precondition if no member runs the newest revision, or Kubernetes is rolling it out."""
     sts, revisions = observation.sts, _get_revisions(observation)
     if sts is None or not (outdated := members.format_ordinals_on_old_revisions(observation, sts)):
@@ -72,7 +73,7 @@ def needs_partition_to_return(member: Member, sts: StatefulSetView) -> bool:
     )
 
 
-def check_member_returns_unchanged(member: Member, observation: Observation) -> t.Iterator[Refused]:
+def check_member_returns_unchanged(member: Member, observation: Observation) -> Iterator[Refused]:
     """Yield a failed precondition if a member would start on another revision after its cold copy."""
     sts, others = observation.sts, _get_revisions(observation)
     revision = others.pop(member.ordinal, None)
@@ -94,7 +95,7 @@ def check_member_returns_unchanged(member: Member, observation: Observation) -> 
 
 
 def choose_saved_revision(
-    statefulset: Object, templates: t.Mapping[str, Object], profile: Profile, copied: t.Sequence[Member]
+    statefulset: Object, templates: Mapping[str, Object], profile: Profile, copied: Sequence[Member]
 ) -> SavedRevision:
     """Return the main copy's revision, or the newest one if only its image can read all copies.
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable
 from dataclasses import replace
 
 from ...backups import differences
@@ -45,7 +46,7 @@ LASTING_DAMAGE_HINT = (
     " repository, whose other backups may be intact, and find out what damages its storage."
 )
 # Creates or previews a backup whose preconditions have passed.
-Step: t.TypeAlias = t.Callable[[BackupRun, Member | None], Object]
+Step: t.TypeAlias = Callable[[BackupRun, Member | None], Object]
 
 
 def run_backup(ctx: ModuleContext) -> Object:

@@ -7,7 +7,7 @@ The member must be a raft voter that has applied everything that was committed w
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 
 from ...base.errors import TimedOut, end_sentence
@@ -40,7 +40,7 @@ class RaftMonitor:
     observer: Observer
     limits: HealthLimits
     options: BackupOptions
-    log: t.Callable[[str], None]
+    log: Callable[[str], None]
     waiter: Waiter
 
     def observe(self) -> ObservationWithHealth:
@@ -194,7 +194,7 @@ class MissingRecordChecker:
         return None if current is None else intersect_record_lists(expected, current)
 
     def _read_member_records(
-        self, state: ObservationWithHealth, source: Member | Reason, key_prefixes: t.Iterable[str]
+        self, state: ObservationWithHealth, source: Member | Reason, key_prefixes: Iterable[str]
     ) -> RecordLists | None:
         observer = self.raft_monitor.observer
         member = commit_index.choose_reference_member(*state, self.raft_monitor.limits, source)

@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import secrets
 import time
-import typing as t
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 
@@ -88,7 +88,7 @@ class BackupRun:
     snapshots: VolumeSnapshotClient
     scaler: ColdBackupScaler
     kv_client: KeyValueClient
-    log: t.Callable[[str], None]
+    log: Callable[[str], None]
     waiter: Waiter
     id: str
     clock_offset_seconds: float  # how far the cluster's clock is ahead; backups use the cluster's time
@@ -180,7 +180,7 @@ class BackupRun:
         )
 
     @contextlib.contextmanager
-    def with_abort_check(self, check: t.Callable[[], object], is_urgent: bool = False) -> t.Iterator[None]:
+    def with_abort_check(self, check: Callable[[], object], is_urgent: bool = False) -> Iterator[None]:
         """Call ``check`` repeatedly while a Job runs inside this context, and abort the Job if it raises.
 
         For example, ``check`` may raise because the snapshot being read was deleted, or because a stopped
@@ -219,8 +219,8 @@ class BackupRun:
     def read_back_stored_files(
         self,
         source_pvc: SourcePvc,
-        locations: t.Mapping[str, Location],
-        source_files: t.Sequence[HashedFile],
+        locations: Mapping[str, Location],
+        source_files: Sequence[HashedFile],
         empty_pvc: str = "",
     ) -> tuple[HashedFile, ...]:
         """Restore the stored copy into a temporary PVC, and return the restored files with their hashes.
@@ -338,7 +338,7 @@ class BackupRun:
     def _check_copy_has_all_records(
         self,
         copy_context: CopyContext,
-        raft_views: t.Mapping[str, RaftGroupView],
+        raft_views: Mapping[str, RaftGroupView],
         copy_records: RecordLists | str,
     ) -> None:
         """Check that the volume copy contains every expected metadata record.

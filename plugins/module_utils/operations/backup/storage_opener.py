@@ -5,13 +5,13 @@
 from __future__ import annotations
 
 import threading
-import typing as t
+from collections.abc import Callable
 
 
 class StorageOpener:
     """Runs the Jobs that test, unlock and initialize a repository. The volumes' threads share one."""
 
-    def __init__(self, open_storage: t.Callable[[], None] = lambda: None) -> None:
+    def __init__(self, open_storage: Callable[[], None] = lambda: None) -> None:
         self._open_storage = open_storage
         self._lock = threading.Lock()
         self.is_open = False

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Callable, Mapping
 
 from ...base.aliases import Object
 from ...broker import findings, removal
@@ -19,7 +19,7 @@ from .deploy import Deploy
 from .password import PasswordReplacement
 from .restart import DeadNodeRelease, ProbeAddition, Restart
 
-ACTIONS: t.Mapping[str, t.Callable[[ModuleContext], BrokerOperation]] = {
+ACTIONS: Mapping[str, Callable[[ModuleContext], BrokerOperation]] = {
     "deploy": Deploy,
     "restart": Restart,
     "add_probes": ProbeAddition,

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import replace
 
@@ -66,7 +67,7 @@ def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> Depl
 
     with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
 
-        def submit_if(needed: object, read: t.Callable[..., t.Any], *args: t.Any) -> Future[t.Any] | None:
+        def submit_if(needed: object, read: Callable[..., t.Any], *args: t.Any) -> Future[t.Any] | None:
             return pool.submit(read, *args) if needed else None
 
         namespace = cluster.namespace
@@ -446,7 +447,7 @@ def _dry_run_secret(kube: Kube, desired: Object, cluster_name: str) -> ObjectCha
 
 
 def _are_pvcs_untouched_by_server(
-    kube: Kube, cluster: ClusterSpec, statefulset: Object, pvcs: t.Mapping[str, Object]
+    kube: Kube, cluster: ClusterSpec, statefulset: Object, pvcs: Mapping[str, Object]
 ) -> bool:
     """Return True only if it is certain that no RobustMQ server has run on the cluster's PVCs.
 
@@ -467,7 +468,7 @@ def _list_storage_classes(kube: Kube) -> tuple[Object, ...] | None:
 
 
 def _read_active_configs(
-    kube: Kube, cluster: ClusterSpec, statefulset: Object | None, orphans: t.Mapping[int, Object]
+    kube: Kube, cluster: ClusterSpec, statefulset: Object | None, orphans: Mapping[int, Object]
 ) -> ActiveConfigs:
     if statefulset is not None:
         return active_config.read_active_configs(kube, cluster.profile, statefulset)
@@ -497,8 +498,8 @@ def _find_api_server_sources(
     kube: Kube,
     cluster: ClusterSpec,
     sts_options: Options | None,
-    nodes: t.Iterable[Object] | None,
-    policies: t.Iterable[Object],
+    nodes: Iterable[Object] | None,
+    policies: Iterable[Object],
 ) -> tuple[ApiServerSource, ...]:
     """Return the CIDRs and peers from which the API server connects to pods when it proxies a request.
 

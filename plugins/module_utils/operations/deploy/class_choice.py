@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Sequence
 
 from ...base.aliases import Object, Options
 from ...render import storage_class
@@ -59,7 +59,7 @@ def _find_class_in_use(cluster: ClusterSpec, facts: DeployFacts) -> str | None:
     return existing_objects.get_storage_class_name({}, [*pvcs, *volumes])
 
 
-def _choose_default_class(classes: t.Sequence[Object] | None) -> ClassChoice:
+def _choose_default_class(classes: Sequence[Object] | None) -> ClassChoice:
     if classes is None:
         return ClassChoice()  # the hint of the missing driver says that the account cannot list them
     defaults = [each for each in classes if storage_class.is_default_class(each)]

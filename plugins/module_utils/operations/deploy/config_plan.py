@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from functools import partial
 
@@ -27,7 +27,7 @@ from .plan import DeployFacts
 
 def resolve_mounted_config(
     cluster: ClusterSpec, params: Options, facts: DeployFacts
-) -> tuple[str, t.Mapping[str, str]]:
+) -> tuple[str, Mapping[str, str]]:
     """Return the name of the ConfigMap that the members mount, and its files."""
     if params["config"]:
         mounted = build_desired_config_maps(cluster, params, facts)[-1]
@@ -74,7 +74,7 @@ def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: Depl
     def render_files(
         settings: Settings,
         with_password: bool = has_password,
-        with_paths: t.Iterable[str] = tuned_paths,
+        with_paths: Iterable[str] = tuned_paths,
     ) -> dict[str, str]:
         values, level = config["values"], config["log_level"]
         uses_dns_names = _can_use_dns_names(
@@ -122,7 +122,7 @@ def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: Depl
 
 
 def _keeps_or_gets_default(
-    profile: Profile, facts: DeployFacts, version: Version | None, is_in: t.Callable[[ConfigFiles], bool]
+    profile: Profile, facts: DeployFacts, version: Version | None, is_in: Callable[[ConfigFiles], bool]
 ) -> bool:
     """Return whether the members get a setting that only new clusters of RobustMQ 0.4.10 or later get.
 
@@ -149,7 +149,7 @@ def _can_use_dns_names(profile: Profile, facts: DeployFacts, settings: Settings)
 
 
 def _build_member_config_from_files(
-    params: Options, facts: DeployFacts, files: t.Mapping[str, str]
+    params: Options, facts: DeployFacts, files: Mapping[str, str]
 ) -> MemberConfig:
     """Return the MemberConfig for these files, with the desired image and environment variables."""
     sts_options = params["statefulset"]

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from ...base.aliases import Object, Options
@@ -91,7 +92,7 @@ def keep_template_unless_change_is_requested(
     return _patch_metadata(change, {**metadata, "annotations": annotations}), names
 
 
-def format_leftover_warnings(name: str, leftovers: t.Sequence[str], is_template_changed: bool) -> list[str]:
+def format_leftover_warnings(name: str, leftovers: Sequence[str], is_template_changed: bool) -> list[str]:
     """Return a warning that names the leftover fields of the pod template; empty if there are none."""
     if not leftovers:
         return []
@@ -113,7 +114,7 @@ def plan_metadata_removal(
     cluster: ClusterSpec,
     params: Options,
     changes: list[ObjectChange],
-    earlier_fields: t.Iterable[str],
+    earlier_fields: Iterable[str],
 ) -> list[ObjectChange]:
     """Return the changes, extended to remove the labels and annotations that the options no longer declare.
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import shlex
 import typing as t
+from collections.abc import Iterable, Iterator, MutableMapping
 
 from ...base.aliases import Object
 from ...base.errors import Refused
@@ -20,9 +21,7 @@ from ...server.profiles import Profile, find_server_container
 IMMUTABLE_STATEFULSET_FIELDS = ("serviceName", "selector", "podManagementPolicy")
 
 
-def check_immutable_fields(
-    statefulset: Object, desired: Object, pvcs: t.Iterable[Object]
-) -> t.Iterator[Refused]:
+def check_immutable_fields(statefulset: Object, desired: Object, pvcs: Iterable[Object]) -> Iterator[Refused]:
     """Yield an error for each immutable field in which the StatefulSet differs from the desired one.
 
     :param pvcs: the member PVCs that exist.
@@ -43,7 +42,7 @@ def check_immutable_fields(
             )
 
 
-def check_start_ordinal_unchanged(statefulset: Object, desired: Object) -> t.Iterator[Refused]:
+def check_start_ordinal_unchanged(statefulset: Object, desired: Object) -> Iterator[Refused]:
     """Yield an error if the StatefulSet's first ordinal would change, because raft ids depend on it."""
     current_start, desired_start = (get_desired_ordinals(sts).start for sts in (statefulset, desired))
     if current_start != desired_start:
@@ -85,8 +84,8 @@ def build_raft_id_mismatch_error(profile: Profile) -> Refused:
 
 
 def _check_pvc_template_unchanged(
-    statefulset: Object, desired_spec: Object, pvcs: t.Iterable[Object]
-) -> t.Iterator[Refused]:
+    statefulset: Object, desired_spec: Object, pvcs: Iterable[Object]
+) -> Iterator[Refused]:
     templates = statefulset["spec"].get("volumeClaimTemplates") or []
     template_names = [template["metadata"]["name"] for template in templates]
     if template_names != [DEFAULT_PVC_TEMPLATE]:
@@ -133,7 +132,7 @@ def _check_pvc_template_unchanged(
     )
 
 
-def get_storage_class_name(template_spec: Object, pvcs: t.Iterable[Object]) -> str | None:
+def get_storage_class_name(template_spec: Object, pvcs: Iterable[Object]) -> str | None:
     """Return the StorageClass of a StatefulSet's PVCs; None if it cannot be determined.
 
     If the template names no class, Kubernetes has assigned the default class, so it is read from the PVCs.
@@ -166,7 +165,7 @@ def preserve_existing_fields(desired: Object, current: Object | None) -> Object:
 
 
 def keep_current_image(
-    sts_options: t.MutableMapping[str, t.Any], statefulset: Object | None, container_name: str
+    sts_options: MutableMapping[str, t.Any], statefulset: Object | None, container_name: str
 ) -> None:
     """Set the ``image`` option to the StatefulSet's current image. Used if the user did not set an image."""
     if statefulset:
@@ -176,7 +175,7 @@ def keep_current_image(
 
 
 def keep_current_storage_size(
-    sts_options: t.MutableMapping[str, t.Any] | None, statefulset: Object | None, pvcs: t.Iterable[Object]
+    sts_options: MutableMapping[str, t.Any] | None, statefulset: Object | None, pvcs: Iterable[Object]
 ) -> None:
     """Set an unset ``storage_size`` option to the StatefulSet's size, or else to that of the smallest PVC."""
     if not sts_options or sts_options["storage_size"] is not None:
@@ -187,7 +186,7 @@ def keep_current_storage_size(
 
 
 def set_default_openshift_user(
-    sts_options: t.MutableMapping[str, t.Any] | None, namespace: Object | None, statefulset: Object | None
+    sts_options: MutableMapping[str, t.Any] | None, namespace: Object | None, statefulset: Object | None
 ) -> None:
     """Set the ``user`` option to a UID that the OpenShift project allows, unless the option is already set.
 
@@ -200,9 +199,7 @@ def set_default_openshift_user(
     sts_options["user"] = (pod_spec.get("securityContext") or {}).get("runAsUser", project_uid)
 
 
-def check_unfinished_image_update(
-    statefulset: Object, pvcs: t.Iterable[Object], image: str
-) -> Refused | None:
+def check_unfinished_image_update(statefulset: Object, pvcs: Iterable[Object], image: str) -> Refused | None:
     """Return an error if an image update has reached only some members; otherwise None.
 
     This is called when the user changes the pod template without setting an image. Rolling out that change

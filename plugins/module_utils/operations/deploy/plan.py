@@ -4,8 +4,8 @@
 
 from __future__ import annotations
 
-import typing as t
 from collections import Counter
+from collections.abc import Collection, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from fractions import Fraction
 
@@ -63,10 +63,10 @@ class DeployFacts:
     storage_class: Object | None
     config_map: Object | None
     csi_drivers: frozenset[str] = frozenset()
-    pvcs: t.Mapping[str, Object] = field(default_factory=dict)
+    pvcs: Mapping[str, Object] = field(default_factory=dict)
     # name of a deleted PVC -> its volume
-    leftover_volumes: t.Mapping[str, LeftoverVolume] = field(default_factory=dict)
-    volumes: t.Collection[Object] = ()  # all PersistentVolumes, if PVCs must be created
+    leftover_volumes: Mapping[str, LeftoverVolume] = field(default_factory=dict)
+    volumes: Collection[Object] = ()  # all PersistentVolumes, if PVCs must be created
     quotas: tuple[Object, ...] = ()
     nodes: tuple[Object, ...] | None = None  # None if this account may not list nodes
     api_server_cidrs: tuple[ApiServerSource, ...] = ()
@@ -77,7 +77,7 @@ class DeployFacts:
     # Read only if the StorageClass or its driver is missing. None means unknown.
     storage_classes: tuple[Object, ...] | None = None
     # ordinal -> pod that a deleted StatefulSet left behind
-    orphaned_pods: t.Mapping[int, Object] = field(default_factory=dict)
+    orphaned_pods: Mapping[int, Object] = field(default_factory=dict)
     is_scaled_in: bool = False  # the StatefulSet was scaled in, and all member volumes still exist
     controller_revisions: tuple[Object, ...] = ()  # read only if there are orphaned pods
     restoring_backup_id: str = ""  # the backup of a restore that is in progress
@@ -131,7 +131,7 @@ def choose_provisioner(requested: str, facts: DeployFacts) -> str:
 
 
 def check_preconditions(
-    cluster: ClusterSpec, facts: DeployFacts, desired_objects: t.Sequence[Object], require_driver: bool
+    cluster: ClusterSpec, facts: DeployFacts, desired_objects: Sequence[Object], require_driver: bool
 ) -> list[Refused]:
     """Return all failed preconditions that can be detected without a dry run; empty if there are none."""
     refusals: list[Refused] = []
@@ -162,7 +162,7 @@ def check_preconditions(
     return refusals
 
 
-def check_ip_family(cluster: ClusterSpec, changes: t.Iterable[ObjectChange]) -> list[Refused]:
+def check_ip_family(cluster: ClusterSpec, changes: Iterable[ObjectChange]) -> list[Refused]:
     """Return an error if a new Service would lead to addresses on which the server does not listen."""
     names = [
         change.desired["metadata"]["name"]
@@ -178,7 +178,7 @@ def check_ip_family(cluster: ClusterSpec, changes: t.Iterable[ObjectChange]) -> 
     return [Refused("ip_family_unsupported", text)]
 
 
-def check_object_count_quotas(changes: t.Iterable[ObjectChange], quotas: t.Iterable[Object]) -> list[Refused]:
+def check_object_count_quotas(changes: Iterable[ObjectChange], quotas: Iterable[Object]) -> list[Refused]:
     """Return an error for each object count quota that the new objects would exceed together."""
     new_counts = Counter(
         rest.get_api_group_and_resource(change.desired["kind"])
@@ -199,7 +199,7 @@ def check_object_count_quotas(changes: t.Iterable[ObjectChange], quotas: t.Itera
     ]
 
 
-def find_pod_template_change(changes: t.Iterable[ObjectChange]) -> ObjectChange | None:
+def find_pod_template_change(changes: Iterable[ObjectChange]) -> ObjectChange | None:
     """Return the change that modifies an existing StatefulSet's pod template; None if there is none."""
     for change in changes:
         if (
@@ -236,7 +236,7 @@ def build_template_changed_error(change: ObjectChange) -> Refused:
 
 
 def is_first_start_unfinished(
-    cluster: ClusterSpec, statefulset: Object | None, pvc_names: t.Container[str]
+    cluster: ClusterSpec, statefulset: Object | None, pvc_names: Container[str]
 ) -> bool:
     """Return whether the StatefulSet exists but has not finished starting for the first time.
 
@@ -298,7 +298,7 @@ def list_unused_pvc_warnings(cluster: ClusterSpec, facts: DeployFacts) -> list[s
     ]
 
 
-def _check_namespace_not_terminating(facts: DeployFacts) -> t.Iterator[Refused]:
+def _check_namespace_not_terminating(facts: DeployFacts) -> Iterator[Refused]:
     if facts.namespace and facts.namespace.get("status", {}).get("phase") == "Terminating":
         name = facts.namespace["metadata"]["name"]
         yield Refused(
@@ -313,7 +313,7 @@ def _check_namespace_not_terminating(facts: DeployFacts) -> t.Iterator[Refused]:
 
 def _check_profile_unchanged(
     cluster: ClusterSpec, statefulset: Object, is_first_start_unfinished: bool
-) -> t.Iterator[Refused]:
+) -> Iterator[Refused]:
     """Yield an error if the deployment would switch an existing StatefulSet to another server profile.
 
     The switch is rejected because the volumes may contain data from the current server.
@@ -334,7 +334,7 @@ def _check_profile_unchanged(
             yield refusal
 
 
-def _check_cluster_domain(cluster: ClusterSpec, facts: DeployFacts) -> t.Iterator[Refused]:
+def _check_cluster_domain(cluster: ClusterSpec, facts: DeployFacts) -> Iterator[Refused]:
     """Yield an error if the configured DNS domain differs from the Kubernetes cluster's.
 
     With the wrong domain, members cannot find each other, and each would bootstrap a separate cluster.
@@ -352,7 +352,7 @@ def _check_cluster_domain(cluster: ClusterSpec, facts: DeployFacts) -> t.Iterato
 
 def _check_statefulset_preconditions(
     cluster: ClusterSpec, desired: Object, facts: DeployFacts, creates_storage_class: bool
-) -> t.Iterator[Refused]:
+) -> Iterator[Refused]:
     statefulset = facts.statefulset
     spec = desired["spec"]
     pvc_spec = spec["volumeClaimTemplates"][0]["spec"]
@@ -405,7 +405,7 @@ def _check_statefulset_preconditions(
 
 def _check_data_compatibility(
     cluster: ClusterSpec, template: Object, facts: DeployFacts
-) -> t.Iterator[Refused]:
+) -> Iterator[Refused]:
     """Yield an error if the desired image cannot use the data on the existing PVCs.
 
     Data is ignored if it comes from a first deployment that never finished starting.
@@ -440,7 +440,7 @@ def _check_data_compatibility(
     )
 
 
-def _check_no_statefulset_recreation_pending(cluster: ClusterSpec, facts: DeployFacts) -> t.Iterator[Refused]:
+def _check_no_statefulset_recreation_pending(cluster: ClusterSpec, facts: DeployFacts) -> Iterator[Refused]:
     if facts.is_recreate_pending:
         text = (
             f"StatefulSet {cluster.name} was deleted so that it can be recreated with larger PVCs. ConfigMap"
@@ -453,7 +453,7 @@ def _check_no_statefulset_recreation_pending(cluster: ClusterSpec, facts: Deploy
         )
 
 
-def _check_resource_quotas(cluster: ClusterSpec, desired: Object, facts: DeployFacts) -> t.Iterator[Refused]:
+def _check_resource_quotas(cluster: ClusterSpec, desired: Object, facts: DeployFacts) -> Iterator[Refused]:
     pvc_spec = desired["spec"]["volumeClaimTemplates"][0]["spec"]
     size = pvc_spec["resources"]["requests"]["storage"]
     missing_pvc_count = sum(name not in facts.pvcs for name in cluster.pvcs)
@@ -527,7 +527,7 @@ def must_keep_existing_pod_template(cluster: ClusterSpec, facts: DeployFacts) ->
     )
 
 
-def build_objects_for_adoption(objects: t.Sequence[Object], statefulset: Object) -> list[Object]:
+def build_objects_for_adoption(objects: Sequence[Object], statefulset: Object) -> list[Object]:
     """Return the objects to apply when adopting a StatefulSet.
 
     The StatefulSet keeps its pod template and update strategy. ConfigMaps and Secrets are left out.
@@ -550,7 +550,7 @@ def build_objects_for_adoption(objects: t.Sequence[Object], statefulset: Object)
 
 
 def build_adoption_required_error(
-    statefulset: Object, changes: t.Sequence[ObjectChange], desired_template: Object
+    statefulset: Object, changes: Sequence[ObjectChange], desired_template: Object
 ) -> Refused:
     """Return the error for a StatefulSet that another tool created, when ``adopt`` is not set.
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Container
 
 from ...base.aliases import Object
 from ...cluster import history, names
@@ -15,7 +15,7 @@ from ...render.settings import ClusterSpec
 
 
 def find_unused_config_copies(
-    kube: Kube, cluster: ClusterSpec, pending_template: Object | None, current: t.Container[KindAndName]
+    kube: Kube, cluster: ClusterSpec, pending_template: Object | None, current: Container[KindAndName]
 ) -> list[Object]:
     """Return the immutable ConfigMap and Secret copies that no StatefulSet revision references.
 
@@ -41,7 +41,7 @@ def find_unused_config_copies(
     return config.list_unreferenced_config_copies(objects, cluster.name, templates, current)
 
 
-def _is_outdated_config_copy(obj: Object, cluster: ClusterSpec, current: t.Container[KindAndName]) -> bool:
+def _is_outdated_config_copy(obj: Object, cluster: ClusterSpec, current: Container[KindAndName]) -> bool:
     """Return whether the object is an immutable ConfigMap or Secret copy of an earlier configuration."""
     kind_and_name = (obj["kind"], obj["metadata"]["name"])
     return names.is_per_revision_secret_or_config_map(obj, cluster.name) and kind_and_name not in current

@@ -11,6 +11,7 @@ import contextlib
 import functools
 import re
 import typing as t
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from ...base.aliases import Object
@@ -61,7 +62,7 @@ class ClusterResources:
     pvc_template_names: frozenset[str]  # the volumeClaimTemplate names that prefix the PVC names
     kept_secrets: tuple[Object, ...] = ()  # were created for the cluster, and outlive the StatefulSet
     # PVC name -> the server that has written to the PVC
-    data_annotations: t.Mapping[str, DataAnnotation] = field(default_factory=dict)
+    data_annotations: Mapping[str, DataAnnotation] = field(default_factory=dict)
     temporary_copies: tuple[Object, ...] = ()  # left behind by a member replacement; in deletion order
     unrelated_objects: tuple[str, ...] = ()  # have the cluster's name but select other pods; not deleted
 
@@ -158,7 +159,7 @@ def _list_config_maps(kube: Kube, namespace: str, name: str) -> list[Object]:
     return [config_map for config_map in labelled if name_pattern.fullmatch(config_map["metadata"]["name"])]
 
 
-def _iter_leftover_volume_copy_objects(kube: Kube, namespace: str, name: str) -> t.Iterator[Object]:
+def _iter_leftover_volume_copy_objects(kube: Kube, namespace: str, name: str) -> Iterator[Object]:
     """Yield the pods, PVCs and snapshots that an interrupted member replacement used to copy a volume."""
     for kind in names.SEED_KINDS:
         for obj in kube.list_objects(kind, namespace, f"{names.SEED_LABEL}={name}").items:
@@ -172,7 +173,7 @@ def _list_admin_secrets(kube: Kube, namespace: str, name: str) -> list[Object]:
 
 
 def find_retained_volumes(
-    kube: Kube, namespace: str, name: str, template_names: t.Container[str]
+    kube: Kube, namespace: str, name: str, template_names: Container[str]
 ) -> dict[str, str]:
     """Return PV name -> PVC name for the cluster's PersistentVolumes with the reclaim policy Retain.
 
@@ -186,7 +187,7 @@ def find_retained_volumes(
 
 
 def _filter_member_volumes(
-    volumes: list[Object], namespace: str, name: str, template_names: t.Container[str]
+    volumes: list[Object], namespace: str, name: str, template_names: Container[str]
 ) -> dict[str, str]:
     return filter_retained_volumes(
         volumes, namespace, lambda pvc_name: names.split_pvc_name(pvc_name, name)[0] in template_names
@@ -204,7 +205,7 @@ def _filter_broker_volumes(
 
 
 def filter_retained_volumes(
-    volumes: t.Iterable[Object], namespace: str, is_cluster_pvc_name: t.Callable[[str], object]
+    volumes: Iterable[Object], namespace: str, is_cluster_pvc_name: Callable[[str], object]
 ) -> dict[str, str]:
     """Select the PersistentVolumes that belonged to the cluster's PVCs and have the reclaim policy Retain.
 
@@ -221,7 +222,7 @@ def filter_retained_volumes(
 
 
 def list_kept_pvcs_and_volumes(
-    pvcs: t.Sequence[Object], retained_volumes: t.Mapping[str, str]
+    pvcs: Sequence[Object], retained_volumes: Mapping[str, str]
 ) -> list[dict[str, str]]:
     """Return the storage that remains after the cluster is destroyed.
 
@@ -243,8 +244,8 @@ def list_kept_pvcs_and_volumes(
 def _summarize_kept(
     ctx: ModuleContext,
     resources: ClusterResources,
-    storage: t.Sequence[t.Mapping[str, str]],
-    copies: t.Sequence[str] = (),
+    storage: Sequence[Mapping[str, str]],
+    copies: Sequence[str] = (),
 ) -> str:
     others = [*_format_object_names("Secret", resources.kept_secrets), *resources.unrelated_objects, *copies]
     if not (ctx.params["purge"] and storage):
@@ -254,7 +255,7 @@ def _summarize_kept(
 
 
 def format_summary_of_kept_objects(
-    kept_storage: t.Iterable[t.Mapping[str, str]], other_kept: t.Iterable[str]
+    kept_storage: Iterable[Mapping[str, str]], other_kept: Iterable[str]
 ) -> str:
     """Return one line that lists the kept storage, the other kept objects, and what is never deleted."""
     storage_names = [
@@ -271,7 +272,7 @@ def format_summary_of_kept_objects(
 
 
 def _was_bound_to_cluster_pvc(
-    volume: Object, namespace: str, is_cluster_pvc_name: t.Callable[[str], object]
+    volume: Object, namespace: str, is_cluster_pvc_name: Callable[[str], object]
 ) -> bool:
     claim_ref = volume["spec"].get("claimRef") or {}
     return claim_ref.get("namespace") == namespace and bool(is_cluster_pvc_name(claim_ref.get("name", "")))
@@ -291,7 +292,7 @@ def find_statefulset_owning_pvcs(resources: ClusterResources) -> Object | None:
     return statefulset if is_owned else None
 
 
-def check_terminating_pvcs(kube: Kube, pvcs: t.Iterable[Object]) -> t.Iterator[Refused]:
+def check_terminating_pvcs(kube: Kube, pvcs: Iterable[Object]) -> Iterator[Refused]:
     """Yield an error for each Terminating PVC whose data could be lost when the cluster is destroyed.
 
     Such a PVC disappears together with the pod that mounts it. Its volume may then be deleted too, unless the
@@ -327,7 +328,7 @@ def _has_retain_policy(volume: Object | Refused) -> bool:
     return bool(volume["spec"].get("persistentVolumeReclaimPolicy") == "Retain")
 
 
-def describe_blocking_finalizers(kube: Kube, namespace: str, name: str, pod_uids: t.Container[str]) -> str:
+def describe_blocking_finalizers(kube: Kube, namespace: str, name: str, pod_uids: Container[str]) -> str:
     """Describe the finalizers that block the deletion of the StatefulSet or the pods; empty if none do."""
     statefulset = kube.get("StatefulSet", name, namespace)
     objects = [statefulset] if statefulset else []
@@ -373,7 +374,7 @@ def wait_for_pod_deletion(
 
 
 def wait_for_pvc_deletion(
-    kube: Kube, namespace: str, deleted_pvcs: t.Iterable[Object], timeout_seconds: float
+    kube: Kube, namespace: str, deleted_pvcs: Iterable[Object], timeout_seconds: float
 ) -> list[str]:
     """Wait until the deleted PVCs are gone; return those that remain at the timeout.
 
@@ -391,12 +392,12 @@ def wait_for_pvc_deletion(
     )
 
 
-def _format_object_names(kind: str, objects: t.Iterable[Object]) -> list[str]:
+def _format_object_names(kind: str, objects: Iterable[Object]) -> list[str]:
     return [f"{kind} {obj['metadata']['name']}" for obj in objects]
 
 
 def _wait_until_no_objects_remain(
-    list_remaining: t.Callable[[], list[str]], timeout_seconds: float, pause: t.Callable[[float], None]
+    list_remaining: Callable[[], list[str]], timeout_seconds: float, pause: Callable[[float], None]
 ) -> list[str]:
     """Poll ``list_remaining`` and return its last result, which is empty unless the timeout expired."""
 
@@ -410,7 +411,7 @@ def _wait_until_no_objects_remain(
 
 
 def mark_volumes_no_longer_needed(
-    kube: Kube, namespace: str, volumes: t.Mapping[str, str], dry_run: bool
+    kube: Kube, namespace: str, volumes: Mapping[str, str], dry_run: bool
 ) -> list[str]:
     """Annotate retained PersistentVolumes as no longer needed, because the user had their PVCs deleted.
 
@@ -440,7 +441,7 @@ def mark_volumes_no_longer_needed(
 
 
 def record_volumes_used_together(
-    kube: Kube, namespace: str, pvcs: t.Iterable[Object], dry_run: bool
+    kube: Kube, namespace: str, pvcs: Iterable[Object], dry_run: bool
 ) -> list[str]:
     """List these PVCs and their volumes on each retained volume. Return a warning if that failed.
 
@@ -550,7 +551,7 @@ def delete_cluster_resources(
 
 
 def _mark_retained_volumes_no_longer_needed(
-    ctx: ModuleContext, resources: ClusterResources, result: dict[str, t.Any], deleted: t.Container[str] = ()
+    ctx: ModuleContext, resources: ClusterResources, result: dict[str, t.Any], deleted: Container[str] = ()
 ) -> dict[str, t.Any]:
     """If ``delete_claims`` is set, annotate the retained PersistentVolumes as no longer needed.
 
@@ -622,7 +623,7 @@ def _delete_objects_and_wait(
     return wait_for_pvc_deletion(ctx.kube, ctx.namespace, pvcs, ctx.params["wait_timeout"])
 
 
-def _delete_leftover_volume_copy_objects(ctx: ModuleContext, copies: t.Sequence[Object]) -> list[str]:
+def _delete_leftover_volume_copy_objects(ctx: ModuleContext, copies: Sequence[Object]) -> list[str]:
     """Delete the pods, PVCs and snapshots, with their storage, that a member replacement left behind.
 
     Return the kind and name of each object that could not be deleted.

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable
 
 from ...base.aliases import Object
 from ...broker.runtime import last_working
@@ -13,7 +13,7 @@ from ...cluster import broker_names, names
 from ...records.names import STATEFULSET_LABEL, list_possible_broker_names
 
 
-def select_own_secrets(secrets: t.Iterable[Object], cluster_name: str) -> list[Object]:
+def select_own_secrets(secrets: Iterable[Object], cluster_name: str) -> list[Object]:
     """Return those Secrets, sorted by name. A Secret that the user has created has none of the labels."""
     own_names = {
         names.get_admin_secret_name(cluster_name),

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable
 from dataclasses import replace
 
 from ...backups.store import BackupStore
@@ -72,7 +73,7 @@ class Destroy(Operation):
         return _revoke_schedule_rights(ctx, result)
 
 
-def _choose_secrets_to_delete(ctx: ModuleContext, secrets: t.Iterable[Object]) -> list[Object]:
+def _choose_secrets_to_delete(ctx: ModuleContext, secrets: Iterable[Object]) -> list[Object]:
     """Return the Secrets for the option ``purge``. The signing key stays while backups need it."""
     if not ctx.params["purge"]:
         return []

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import functools
-import typing as t
+from collections.abc import Iterable, Mapping
 
 from ...base.aliases import Object
 from ...broker.messages.offsets import list_shortened_topics
@@ -54,7 +54,7 @@ def start(
     servers: Servers,
     journal: DrillJournal,
     settings: BrokerSettings,
-    raft_hosts: t.Mapping[str, str],
+    raft_hosts: Mapping[str, str],
     is_low_cpu: bool,
 ) -> None:
     """Start the test broker. It gets none of the user's settings, which can name servers outside.
@@ -88,7 +88,7 @@ def start(
     servers.wait_until_started(BROKER_ID, seconds=servers.waiter.timeout_seconds)
 
 
-def check_end_offsets(servers: Servers, expected: t.Mapping[str, int]) -> None:
+def check_end_offsets(servers: Servers, expected: Mapping[str, int]) -> None:
     """Check that the shards reach the offsets that they had before the broker's volume was copied."""
     members, pod = servers.build_client(), servers.get_pod_name(BROKER_ID)
     (topics,) = servers.expect(
@@ -130,7 +130,7 @@ def choose_topics(servers: Servers) -> list[str]:
     return sorted(topics)
 
 
-def count_readable_topics(servers: Servers, topics: t.Iterable[str]) -> int:
+def count_readable_topics(servers: Servers, topics: Iterable[str]) -> int:
     """Return how many topics deliver a message of the backup. The messages of the others may have expired."""
 
     def read_oldest(topic: str) -> list[bytes]:
@@ -161,7 +161,7 @@ def _delete_connectors(servers: Servers) -> bool:
     return not records
 
 
-def _map_hosts(servers: Servers, member_ips: t.Mapping[int, str]) -> dict[str, str] | None:
+def _map_hosts(servers: Servers, member_ips: Mapping[int, str]) -> dict[str, str] | None:
     """Return the address in the test cluster for each registered name; None if an address is outside."""
     ips = {**member_ips, BROKER_ID: "127.0.0.1"}
     hosts = dict(servers.build_client().read_list(shards.LIST_NODES, shards.decode_node_id_and_host))

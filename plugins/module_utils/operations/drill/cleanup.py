@@ -11,6 +11,7 @@ from __future__ import annotations
 import contextlib
 import time
 import typing as t
+from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from ...base.aliases import Object
 from ...base.errors import Conflict, Refused, TimedOut
@@ -75,7 +76,7 @@ def find_leftover_objects(kube: Kube, scope: DrillObjectFilter) -> list[Object]:
     return leftovers
 
 
-def _find_scratch_namespaces(kube: Kube, scope: DrillObjectFilter) -> t.Iterator[Object]:
+def _find_scratch_namespaces(kube: Kube, scope: DrillObjectFilter) -> Iterator[Object]:
     for namespace in kube.list_objects("Namespace", label_selector=scope.label_selector).items:
         if (
             parse_object_name_suffix(scope.cluster_name, namespace["metadata"]["name"])
@@ -168,7 +169,7 @@ def delete_leftover_objects(kube: Kube, scope: DrillObjectFilter, timeout_second
     return _format_object_names(leftovers)
 
 
-def _delete_objects_then_network_policy(kube: Kube, leftovers: t.Sequence[Object]) -> None:
+def _delete_objects_then_network_policy(kube: Kube, leftovers: Sequence[Object]) -> None:
     """Delete the objects. Delete a NetworkPolicy only if no other kind of object is left.
 
     The NetworkPolicy must keep the test pods isolated for as long as they exist.
@@ -184,8 +185,8 @@ def _delete_objects_then_network_policy(kube: Kube, leftovers: t.Sequence[Object
 
 
 def _find_orphaned_volumes(
-    kube: Kube, volumes: t.Iterable[Object], already_found: t.Collection[str]
-) -> t.Iterator[Object]:
+    kube: Kube, volumes: Iterable[Object], already_found: Collection[str]
+) -> Iterator[Object]:
     """Yield the volumes that still exist although their PVCs are already deleted."""
     for volume in volumes:
         if _format_object_names([volume])[0] not in already_found:
@@ -194,7 +195,7 @@ def _find_orphaned_volumes(
                 yield {**current_volume, "kind": PV_KIND}
 
 
-def _format_object_names(api_objects: t.Iterable[Object]) -> list[str]:
+def _format_object_names(api_objects: Iterable[Object]) -> list[str]:
     return [f"{obj['kind']}/{obj['metadata']['name']}" for obj in api_objects]
 
 

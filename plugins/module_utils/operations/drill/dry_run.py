@@ -7,7 +7,7 @@ A ResourceQuota, admission policy or webhook that rejects one of the objects the
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Container, Iterator
 
 from ...base.aliases import Object
 from ...base.errors import Conflict, Forbidden, InvalidObject, Refused
@@ -75,7 +75,7 @@ def check_drill_objects_can_be_created(
 
 
 def _check_secrets_readable(
-    kube: Kube, journal: DrillJournal, statefulset: Object, generated_names: t.Container[str]
+    kube: Kube, journal: DrillJournal, statefulset: Object, generated_names: Container[str]
 ) -> None:
     """Check that the Secrets which the test pods require can be copied from the cluster's namespace.
 
@@ -139,7 +139,7 @@ def build_sample_drill_objects(
 
 def build_sample_job_and_pods(
     journal: DrillJournal, mover: DataMoverConfig, statefulset: Object
-) -> t.Iterator[Object]:
+) -> Iterator[Object]:
     """Yield three sample objects for a dry run: a Job, that Job's pod, and a test member's pod."""
     name = journal.backup_ref.object_name("try")
     hash_task = jobs.build_file_hashing_task(name, journal.staging_pvc_name(journal.first))

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import time
-import typing as t
+from collections.abc import Callable, Container, Sequence
 from dataclasses import dataclass, field, replace
 
 from ...backups.gaps import format_member_list
@@ -51,7 +51,7 @@ class RestoreTester:
     journal: DrillJournal
     volume_restorer: VolumeRestorer
     health_limits: HealthLimits
-    log: t.Callable[[str], None]
+    log: Callable[[str], None]
     waiter: Waiter
     stable_seconds: float
     volumes_by_ordinal: dict[int, str] = field(default_factory=dict)
@@ -166,7 +166,7 @@ class RestoreTester:
         """
         self.kube.create(objects.add_drill_labels(obj, self.drill_labels))
 
-    def _copy_pod_secrets(self, drill_statefulset: Object, already_created: t.Container[str]) -> None:
+    def _copy_pod_secrets(self, drill_statefulset: Object, already_created: Container[str]) -> None:
         """Copy the Secrets that the test pods use, including image pull secrets, to the test namespace."""
         for name, is_required in objects.list_referenced_secrets(
             drill_statefulset["spec"]["template"]
@@ -277,7 +277,7 @@ class RestoreTester:
         observer = Observer(self.kube, self.scratch_namespace, self.journal.name, self.profile, measure=False)
         passing_since = 0.0
         last_logged_code = ""
-        is_blocked = StuckDetector[t.Sequence[Reason]](STUCK_TIMEOUT_SECONDS, find_blocked_proxy_code)
+        is_blocked = StuckDetector[Sequence[Reason]](STUCK_TIMEOUT_SECONDS, find_blocked_proxy_code)
         for _attempt in self.waiter.poll(POLL_INTERVAL_SECONDS):
             check_started_at = time.monotonic()
             failures = self.waiter.retry(lambda: self._find_verification_failures(observer))

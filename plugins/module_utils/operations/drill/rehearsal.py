@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Sequence
 
 from ...backups import manifests
 from ...base.aliases import Object
@@ -86,7 +86,7 @@ def _is_offline(ctx: ModuleContext, servers: Servers, image: str) -> bool:
 
 
 def _upgrade(
-    tester: RestoreTester, servers: Servers, image: str, is_offline: bool, topics: t.Sequence[str], count: int
+    tester: RestoreTester, servers: Servers, image: str, is_offline: bool, topics: Sequence[str], count: int
 ) -> None:
     """Give the image to each member and then to the broker, or to all at once, and repeat the checks."""
     order = (*reversed(servers.member_ids), *servers.pods.keys() & {BROKER_ID})

@@ -14,6 +14,7 @@ import tarfile
 import tempfile
 import time
 import typing as t
+from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 
 from ...base.aliases import Object
@@ -40,7 +41,7 @@ class CollectedItems:
         self.content_by_path: dict[str, t.Any] = {}
         self.failures: list[dict[str, str]] = []
 
-    def collect_item(self, archive_path: str, fetch: t.Callable[..., t.Any], *args: t.Any) -> t.Any:
+    def collect_item(self, archive_path: str, fetch: Callable[..., t.Any], *args: t.Any) -> t.Any:
         """Store and return ``fetch(*args)``. If it raises, record the failure and return None."""
         try:
             self.content_by_path[archive_path] = fetch(*args)
@@ -188,7 +189,7 @@ def ensure_writable_directory(dest: str) -> str:
     return path
 
 
-def write_archive(path: str, files: t.Mapping[str, bytes], mtime: int) -> int:
+def write_archive(path: str, files: Mapping[str, bytes], mtime: int) -> int:
     """Write the files to a ``.tar.gz`` archive atomically, and return the archive's size in bytes.
 
     All entries are in one directory that is named after the archive.

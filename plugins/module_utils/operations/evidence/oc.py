@@ -13,7 +13,7 @@ import json
 import os
 import shutil
 import tempfile
-import typing as t
+from collections.abc import Iterator
 
 from ...base import compat
 from ...base.aliases import Object, ReadOnlyDict
@@ -100,7 +100,7 @@ def find_cli_binary(configured: str | None) -> str:
 
 
 @contextlib.contextmanager
-def provide_kubeconfig(options: ReadOnlyDict, env: ReadOnlyDict) -> t.Iterator[str]:
+def provide_kubeconfig(options: ReadOnlyDict, env: ReadOnlyDict) -> Iterator[str]:
     """Yield the path of a temporary kubeconfig with which ``oc`` or ``kubectl`` connects as the module does.
 
     :raises BadInput: an option is set that cannot be passed to the CLI.

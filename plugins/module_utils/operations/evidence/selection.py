@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import re
 import typing as t
+from collections.abc import Mapping
 from dataclasses import dataclass
 
 from ...base.aliases import Object
@@ -29,7 +30,7 @@ class ClusterIdentity:
 
     name: str
     statefulset_uid: str
-    pod_labels: t.Mapping[str, str]
+    pod_labels: Mapping[str, str]
 
 
 class ContainerLog(t.NamedTuple):
@@ -139,7 +140,7 @@ def find_receipts(config_maps: list[Object], name: str) -> Object | None:
     return None
 
 
-def render_redacted_files(content_by_path: t.Mapping[str, t.Any], redactor: Redactor) -> dict[str, bytes]:
+def render_redacted_files(content_by_path: Mapping[str, t.Any], redactor: Redactor) -> dict[str, bytes]:
     """Return the redacted content of each file in the archive, by path.
 
     Objects are redacted first, so that their secrets are known when the logs are redacted.

@@ -8,6 +8,7 @@ The functions are pure. They take the current time from the observation.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
 from ...base.errors import end_sentence
@@ -52,7 +53,7 @@ class ExpandHistory:
 
     observed_at: float | None = None
     # PVC name -> size of its file system before the resize was requested
-    original_filesystem_bytes: t.Mapping[str, int] = field(default_factory=dict)
+    original_filesystem_bytes: Mapping[str, int] = field(default_factory=dict)
     stall: model.StallTracker = field(default_factory=model.StallTracker)  # time since the last progress
     failing_seconds: float = 0.0
     healthy_seconds: float = 0.0
@@ -315,8 +316,8 @@ def update_expansion_history(
 
 
 def _list_progress_facts(
-    state: ExpandState, options: ExpandOptions, status_by_pvc: t.Mapping[str, str], is_stable: bool | None
-) -> t.Iterator[model.ProgressFact]:
+    state: ExpandState, options: ExpandOptions, status_by_pvc: Mapping[str, str], is_stable: bool | None
+) -> Iterator[model.ProgressFact]:
     """Yield values that describe the expansion's current state, for detecting a stall.
 
     A value that is new in this run counts as progress.

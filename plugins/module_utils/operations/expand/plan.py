@@ -12,6 +12,7 @@ from __future__ import annotations
 import copy
 import re
 import typing as t
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from fractions import Fraction
 
 from ...base.aliases import Object
@@ -47,7 +48,7 @@ from .decide import (
 
 
 def check_preconditions(
-    state: ExpandState, options: ExpandOptions, quotas: t.Sequence[Object]
+    state: ExpandState, options: ExpandOptions, quotas: Sequence[Object]
 ) -> list[Refused]:
     """Return every failed precondition; empty if the expansion can start."""
     storage = state.storage
@@ -91,7 +92,7 @@ def build_resize_plan(state: ExpandState, options: ExpandOptions) -> list[Object
     ]
 
 
-def _check_no_shrinking(storage: StorageObservation, options: ExpandOptions) -> t.Iterator[Refused]:
+def _check_no_shrinking(storage: StorageObservation, options: ExpandOptions) -> Iterator[Refused]:
     """Yield a Refused error for each PVC or volumeClaimTemplate that is larger than the requested size.
 
     There is one exception. If a PVC's resize has failed, its request may be lowered to any size that is above
@@ -132,7 +133,7 @@ def _list_pvcs_to_resize(state: ExpandState, options: ExpandOptions) -> list[Pvc
     ]
 
 
-def _check_storage_classes(state: ExpandState, options: ExpandOptions) -> t.Iterator[Refused]:
+def _check_storage_classes(state: ExpandState, options: ExpandOptions) -> Iterator[Refused]:
     pvc_by_class = {pvc.storage_class or "": pvc for pvc in _list_pvcs_to_resize(state, options)}
     for class_name, pvc in sorted(pvc_by_class.items()):
         expandable = model.can_expand_pvc(pvc, state.storage)
@@ -150,8 +151,8 @@ def _check_storage_classes(state: ExpandState, options: ExpandOptions) -> t.Iter
 
 
 def _check_storage_quota(
-    state: ExpandState, options: ExpandOptions, quotas: t.Sequence[Object]
-) -> t.Iterator[Refused]:
+    state: ExpandState, options: ExpandOptions, quotas: Sequence[Object]
+) -> Iterator[Refused]:
     demand: QuotaDemand = {}
     for pvc in _list_pvcs_to_resize(state, options):
         extra_bytes = parse_quantity(options.size) - parse_quantity(pvc.requested_size)
@@ -166,7 +167,7 @@ def _check_storage_quota(
         yield Refused("quota_exceeded", text, "Raise the ResourceQuota, or request a smaller size.")
 
 
-def _check_pvc_retention_policy(storage: StorageObservation) -> t.Iterator[Refused]:
+def _check_pvc_retention_policy(storage: StorageObservation) -> Iterator[Refused]:
     if storage.sts is not None and "deleted" in storage.sts.deletes_pvcs_when:
         text = (
             "Cannot expand the volumes: the StatefulSet must be recreated with a larger volumeClaimTemplate,"
@@ -179,7 +180,7 @@ def _check_pvc_retention_policy(storage: StorageObservation) -> t.Iterator[Refus
         )
 
 
-def _check_no_rolling_update(state: ExpandState) -> t.Iterator[Refused]:
+def _check_no_rolling_update(state: ExpandState) -> Iterator[Refused]:
     """Yield a Refused error if a rolling update is in progress.
 
     The expansion recreates the StatefulSet, which would lose the revision that the outdated pods still run.
@@ -200,7 +201,7 @@ def _check_no_rolling_update(state: ExpandState) -> t.Iterator[Refused]:
         yield Refused("revisions_differ", text)
 
 
-def _check_cluster_health(state: ExpandState) -> t.Iterator[Refused]:
+def _check_cluster_health(state: ExpandState) -> Iterator[Refused]:
     for reason in find_expansion_blockers(state)[:1]:
         yield Refused(
             reason.code,
@@ -224,7 +225,7 @@ def build_progress_lines(
     state: ExpandState,
     options: ExpandOptions,
     action: Action,
-    requested_at: t.Mapping[str, float],
+    requested_at: Mapping[str, float],
 ) -> tuple[dict[str, str], list[str]]:
     """Return the current resize phase of each PVC, and a progress line for each phase that has changed.
 
@@ -385,7 +386,7 @@ def parse_recreation_configmap(configmap: Object) -> tuple[str, Object, list[Obj
 
 
 def describe_statefulset_mismatch(
-    desired: Object, revisions: t.Iterable[Object], pods: t.Iterable[Object]
+    desired: Object, revisions: Iterable[Object], pods: Iterable[Object]
 ) -> str:
     """Compare the StatefulSet definition saved in the ConfigMap with the StatefulSet that was deleted.
 

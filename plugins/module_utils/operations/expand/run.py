@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Mapping
 from dataclasses import replace
 
 from ...base.aliases import Object
@@ -253,7 +253,7 @@ def _check_statefulset_can_be_recreated(
     return []
 
 
-def _build_pvc_rows(state: ExpandState, resize_seconds_by_pvc: t.Mapping[str, float]) -> list[Object]:
+def _build_pvc_rows(state: ExpandState, resize_seconds_by_pvc: Mapping[str, float]) -> list[Object]:
     rows = []
     for pvc in list_pvcs_in_resize_order(state.storage):
         filesystem_bytes = pvc.usage.capacity_bytes if isinstance(pvc.usage, VolumeUsage) else None

@@ -10,6 +10,7 @@ scheduled on any node.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterator
 
 from ...base.aliases import Object
 from ...base.errors import end_sentence
@@ -48,7 +49,7 @@ def _get_scheduled_pod(state: StepState, ordinal: int) -> Object | None:
     return pod if pod and pod["spec"].get("nodeName") else None
 
 
-def check_preconditions(state: StepState, ordinal: int, should_fence: bool) -> t.Iterator[Reason]:
+def check_preconditions(state: StepState, ordinal: int, should_fence: bool) -> Iterator[Reason]:
     """Yield the reasons why the member cannot be fenced (stopped for inspection) or started again.
 
     The member itself is allowed to be unhealthy, because that is the usual reason to fence it.
@@ -70,7 +71,7 @@ def check_preconditions(state: StepState, ordinal: int, should_fence: bool) -> t
         yield from _check_member_can_stop(state, member)
 
 
-def _check_member_can_stop(state: StepState, member: Member) -> t.Iterator[Reason]:
+def _check_member_can_stop(state: StepState, member: Member) -> Iterator[Reason]:
     yield from steps.list_health_problems(state, [member.ordinal])
     if member.pvc is None or member.pvc.phase != "Bound" or member.pvc.terminating:
         yield Reason(

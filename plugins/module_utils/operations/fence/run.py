@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable
 
 from ...base.aliases import Object
 from ...cluster import names, shard_loss
@@ -67,7 +67,7 @@ class FenceOperation(StepwiseOperation):
             return decide.format_inspection_hint(state, self.ordinal)
         return f"{state.get_pod_name(self.ordinal)} is not fenced."
 
-    def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
+    def check_preconditions(self, state: StepState) -> Iterable[Reason]:
         """Yield the reasons why the member cannot be stopped or started again.
 
         One such reason is a risk of message loss that the user has not accepted.

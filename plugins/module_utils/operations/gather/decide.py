@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import math
 import typing as t
+from collections.abc import Iterator
 from dataclasses import dataclass
 
 from ...base.aliases import Object
@@ -198,7 +199,7 @@ def check_preconditions(state: StepState, options: GatherLeadersOptions) -> list
 
 def _check_leader_can_stop(
     state: StepState, options: GatherLeadersOptions, leader: Member
-) -> t.Iterator[Reason]:
+) -> Iterator[Reason]:
     yield from steps.list_health_problems(state, options.unhealthy_ordinals - {leader.ordinal})
     # A member that is missing records could win the election.
     yield from content.find_record_differences(state.observation)

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from ...base.aliases import Object
 from ...base.errors import Refused, report_changed_on_error
@@ -47,9 +48,7 @@ class GatherLeadersOperation(StepwiseOperation):
     pending_reseed: RequestVolumeClone | None = None
     message_loss = MessageLoss()
 
-    def __init__(
-        self, ctx: ModuleContext, non_leader_ordinals: t.Iterable[int], completed_rounds: int
-    ) -> None:
+    def __init__(self, ctx: ModuleContext, non_leader_ordinals: Iterable[int], completed_rounds: int) -> None:
         """Prepare the operation.
 
         :param non_leader_ordinals: the members that must not end up as the leader.
@@ -82,7 +81,7 @@ class GatherLeadersOperation(StepwiseOperation):
         """Return the summary for a cluster that has one leader."""
         return f"One member {'now' if self._completed_rounds else 'already'} leads every raft group."
 
-    def check_preconditions(self, state: StepState) -> t.Iterator[Reason]:
+    def check_preconditions(self, state: StepState) -> Iterator[Reason]:
         """Yield the reasons why no leader can be stopped, including its new pod and message loss."""
         yield from decide.check_preconditions(state, self.gather_options)
         if leader := decide.choose_leader_to_stop(state, self.gather_options):
@@ -119,7 +118,7 @@ class GatherLeadersOperation(StepwiseOperation):
         return action
 
 
-def move_leaders_to_one_member(ctx: ModuleContext, non_leader_ordinals: t.Sequence[int] = ()) -> Object:
+def move_leaders_to_one_member(ctx: ModuleContext, non_leader_ordinals: Sequence[int] = ()) -> Object:
     """Move all raft leaders to one member, and return the result of ``pc_gather``.
 
     :param non_leader_ordinals: the members that must not end up as the leader.
@@ -157,7 +156,7 @@ def move_leaders_to_one_member(ctx: ModuleContext, non_leader_ordinals: t.Sequen
 
 
 def run_after_moving_leaders_if_needed(
-    ctx: ModuleContext, leaving_ordinals: t.Sequence[int], work: t.Callable[[], Object]
+    ctx: ModuleContext, leaving_ordinals: Sequence[int], work: Callable[[], Object]
 ) -> Object:
     """Run an operation and return its result. If necessary, first move all raft leaders to one member.
 

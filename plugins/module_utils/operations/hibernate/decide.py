@@ -12,6 +12,7 @@ is briefly reduced to the leader's ordinal.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterator, Sequence
 
 from ...base.aliases import Object
 from ...cluster import names, pvc_findings, views
@@ -60,7 +61,7 @@ def _choose_last_ordinal_to_stop(state: StepState) -> int:
     ).ordinal
 
 
-def check_hibernate_preconditions(state: StepState) -> t.Iterator[Reason]:
+def check_hibernate_preconditions(state: StepState) -> Iterator[Reason]:
     """Yield the reasons why the cluster cannot hibernate.
 
     The cluster must be healthy, because otherwise it could not pass the health check when it wakes.
@@ -180,7 +181,7 @@ def list_members_on_restored_volumes(state: StepState) -> list[int]:
     ]
 
 
-def check_wake_preconditions(state: StepState, is_confirmed: bool = False) -> t.Iterator[Reason]:
+def check_wake_preconditions(state: StepState, is_confirmed: bool = False) -> Iterator[Reason]:
     """Yield the reasons why the hibernating cluster cannot be started again.
 
     The pod template and the members' volumes must be the same as before hibernation, and the ConfigMaps must
@@ -257,7 +258,7 @@ def build_wake_plan(state: StepState) -> list[str]:
 
 
 def choose_action_to_wake_cluster(
-    state: StepState, api_server_cidrs: t.Sequence[ApiServerSource], is_confirmed: bool = False
+    state: StepState, api_server_cidrs: Sequence[ApiServerSource], is_confirmed: bool = False
 ) -> Action:
     """Return the next action to wake the cluster: block clients, start and verify members, allow clients.
 
@@ -298,7 +299,7 @@ def choose_action_to_wake_cluster(
     )
 
 
-def _check_no_raft_entries_lost(state: StepState, record: HibernationRecord) -> t.Iterator[Reason]:
+def _check_no_raft_entries_lost(state: StepState, record: HibernationRecord) -> Iterator[Reason]:
     """Yield a reason for each member whose raft term or applied index is lower than before hibernation.
 
     Comparing the members with each other is not enough, because all of them may have lost the same entries.

@@ -8,6 +8,7 @@ A check after the start would pass an old or empty volume, because raft refills 
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable
 
 from ...base.aliases import Object
 from ...base.errors import Refused, TimedOut, end_sentence
@@ -25,7 +26,7 @@ from ...render import config
 from . import decide
 
 
-def check_restored_volumes(ctx: ModuleContext, state: StepState, ordinals: t.Iterable[int]) -> None:
+def check_restored_volumes(ctx: ModuleContext, state: StepState, ordinals: Iterable[int]) -> None:
     """Open each volume with an isolated server, and compare its raft logs with the hibernation's record.
 
     :raises Refused: a volume cannot be opened, or is missing entries.

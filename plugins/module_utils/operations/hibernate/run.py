@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable, Iterator
 
 from ...base.aliases import Object
 from ...broker.runtime import lifecycle
@@ -37,7 +37,7 @@ class HibernateOperation(StepwiseOperation):
         """Return the summary for a cluster that is already hibernating."""
         return f"{self.ctx.name} is hibernating."
 
-    def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
+    def check_preconditions(self, state: StepState) -> Iterable[Reason]:
         """Return the reasons why the cluster cannot hibernate."""
         return decide.check_hibernate_preconditions(state)
 
@@ -94,11 +94,11 @@ class WakeOperation(StepwiseOperation):
             repair = AddressRepair(ctx.kube, ctx.namespace, ctx.name, len(hibernation.ordinals), ctx.profile)
             repair.apply(state.statefulset, self.ctx.log)
 
-    def read_extra_kubernetes_objects(self, state: StepState) -> t.Iterator[Object | None]:
+    def read_extra_kubernetes_objects(self, state: StepState) -> Iterator[Object | None]:
         """Read the NetworkPolicy, which blocks clients while the members start."""
         yield self.ctx.kube.get("NetworkPolicy", self.ctx.name, self.ctx.namespace)
 
-    def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
+    def check_preconditions(self, state: StepState) -> Iterable[Reason]:
         """Return the reasons why the cluster cannot be woken."""
         return decide.check_wake_preconditions(state, self._is_confirmed)
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import hashlib
 import typing as t
+from collections.abc import Iterator, Sequence
 
 from ...base.aliases import Object
 from .rules import ALERT_PREFIX, DAY_SECONDS, HOUR_SECONDS
@@ -25,7 +26,7 @@ class Panel(t.NamedTuple):
     unit: str = "none"
     legend: str = ""
     # For one number: each colour, and the value from which it applies. The first value is None.
-    colours: t.Sequence[tuple[str, int | None]] = ()
+    colours: Sequence[tuple[str, int | None]] = ()
 
 
 def build_dashboard(target: Target) -> Object:
@@ -87,7 +88,7 @@ def _build_age_panel(title: str, query: str, limit_seconds: int) -> Panel:
     return Panel(title, query, "s", colours=(("text", None), *limits))
 
 
-def _list_health_panels(target: Target) -> t.Iterator[Panel]:
+def _list_health_panels(target: Target) -> Iterator[Panel]:
     ready, replicas = (
         f"max({target.select(f'kube_statefulset_{name}')})" for name in ("status_replicas_ready", "replicas")
     )
@@ -112,7 +113,7 @@ def _list_health_panels(target: Target) -> t.Iterator[Panel]:
         )
 
 
-def _list_panels(target: Target) -> t.Iterator[Panel]:
+def _list_panels(target: Target) -> Iterator[Panel]:
     def query_status(metric: str, labels: str) -> str:
         return f"max by ({labels}) ({target.query_status(metric)})"
 

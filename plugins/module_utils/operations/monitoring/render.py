@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import re
 import typing as t
+from collections.abc import Mapping, Sequence
 
 from ...agent.settings import METRICS_PATH
 from ...base.aliases import Object
@@ -51,10 +52,10 @@ OPERATOR_KEYS = (MEMBERS_MONITOR, AGENTS_MONITOR, BROKER_MONITOR, STATUS_MONITOR
 class ScrapeJob(t.NamedTuple):
     """Pods to scrape. ``labels`` are set on every series; without any, the pods' own series labels win."""
 
-    pod_labels: t.Mapping[str, str]
+    pod_labels: Mapping[str, str]
     port_name: str
     path: str
-    labels: t.Mapping[str, str]
+    labels: Mapping[str, str]
 
 
 def build_reference(namespace: str, name: str, key: ObjectKey) -> Object:
@@ -88,7 +89,7 @@ def list_peers(policy: Object) -> list[Object]:
 
 
 def build_policy(
-    target: Target, key: ObjectKey, main_policy: Object, scrapers: t.Sequence[Object], *ports: int
+    target: Target, key: ObjectKey, main_policy: Object, scrapers: Sequence[Object], *ports: int
 ) -> Object:
     """Return a NetworkPolicy that admits the scrapers to ports of the pods that ``main_policy`` protects.
 

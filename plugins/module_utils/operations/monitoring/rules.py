@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import re
 import typing as t
+from collections.abc import Callable, Iterator
 
 from ...base.aliases import Object
 from ...base.errors import BadInput
@@ -139,7 +140,7 @@ def _ignore_disturbed_status(target: Target, expression: str) -> str:
     )
 
 
-def _list_member_alerts(target: Target) -> t.Iterator[Alert]:
+def _list_member_alerts(target: Target) -> Iterator[Alert]:
     replicas, ready = _query_replicas(target), _query_ready(target)
     planned = (f"{replicas} == 0", _query_operation_running(target))
 
@@ -197,7 +198,7 @@ def _list_member_alerts(target: Target) -> t.Iterator[Alert]:
         )
 
 
-def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
+def _list_data_alerts(target: Target) -> Iterator[Alert]:
     hibernating = f"{_query_replicas(target)} == 0"
     findings = target.query_status("reason", 'code=~"content_missing|content_surplus|content_stale"')
     incomplete = f"max by (pod) ({target.query_status('missing_records')} > 0 or {findings} > 0)"
@@ -319,10 +320,10 @@ def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
     )
 
 
-def _list_backup_run_alerts(target: Target) -> t.Iterator[Alert]:
+def _list_backup_run_alerts(target: Target) -> Iterator[Alert]:
     """Yield the alerts about failed backups and restore tests. They work with only kube-state-metrics."""
 
-    def query_each_playbook(build_query: t.Callable[[Target, str], str]) -> str:
+    def query_each_playbook(build_query: Callable[[Target, str], str]) -> str:
         queries = (_add_label(build_query(target, each), "operation", each) for each in WRITING_PLAYBOOKS)
         return _unless(_any_of(*queries), f"{_query_replicas(target)} == 0")
 
@@ -381,7 +382,7 @@ def _query_certificate(target: Target, name: str) -> str:
     return f"(min(last_over_time({agent}[5m])) or min({target.query_status(f'broker_certificate_{name}')}))"
 
 
-def _list_listener_alerts(target: Target) -> t.Iterator[Alert]:
+def _list_listener_alerts(target: Target) -> Iterator[Alert]:
     hibernating = f"{_query_replicas(target)} == 0"
     down = f"min by (listener) ({target.query_status('broker_listener_up')}) == 0"
     yield Alert(
@@ -442,7 +443,7 @@ def _query_ran_longer_than(target: Target, lease: str, limit_seconds: int) -> st
     return f"count_over_time(({running}){steps}) > {STEPS_PER_AGE_LIMIT}"
 
 
-def _list_process_alerts(target: Target) -> t.Iterator[Alert]:
+def _list_process_alerts(target: Target) -> Iterator[Alert]:
     yield Alert(
         "OperationUnfinished",
         "warning",

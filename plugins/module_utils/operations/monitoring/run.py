@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import os
-import typing as t
+from collections.abc import Mapping
 
 from ansible.module_utils.common.yaml import HAS_YAML, yaml_dump
 
@@ -191,7 +191,7 @@ def _find_broker_pvc_name(ctx: ModuleContext) -> str:
 
 
 def _build_leases(
-    ctx: ModuleContext, target: Target, existing: t.Mapping[ObjectKey, Object], warnings: list[str]
+    ctx: ModuleContext, target: Target, existing: Mapping[ObjectKey, Object], warnings: list[str]
 ) -> dict[ObjectKey, Object]:
     keys = (render.BACKUP_LEASE, render.DRILL_LEASE)
     times: dict[ObjectKey, str] = {}
@@ -230,7 +230,7 @@ def _build_pushgateway_policy(
 
 
 def _test_writes(
-    ctx: ModuleContext, desired: t.Mapping[ObjectKey, Object], existing: t.Mapping[ObjectKey, Object]
+    ctx: ModuleContext, desired: Mapping[ObjectKey, Object], existing: Mapping[ObjectKey, Object]
 ) -> tuple[list[Object], list[Object]]:
     """Apply each object as a dry run. Return the objects that would change, and a diff for each.
 
@@ -266,7 +266,7 @@ def _format_files(target: Target) -> dict[str, str]:
     return {**texts, render.DASHBOARD_FILE: render.format_dashboard(target)}
 
 
-def _update_files(directory: str, files: t.Mapping[str, str | None], check_mode: bool) -> list[str]:
+def _update_files(directory: str, files: Mapping[str, str | None], check_mode: bool) -> list[str]:
     """Write each file that differs, delete each whose text is None, and return the paths of both.
 
     The files contain no secrets. They are world-readable, because Prometheus runs as another user.

@@ -7,13 +7,14 @@ from __future__ import annotations
 import json
 import re
 import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 
 from ...base.aliases import Object
 from ...cluster.names import DEFAULT_SCRAPER_PEER, KEY_PREFIX, OPENSHIFT_SCRAPER_PEER
 from ...k8s.selectors import matches_selector
 from .render import list_peers
 
-Labels = t.Mapping[str, str]
+Labels = Mapping[str, str]
 
 # Lists the keys of the labels that were configured or detected. Without it, the labels were never checked.
 KEYS_ANNOTATION = f"{KEY_PREFIX}selector-labels"
@@ -31,7 +32,7 @@ class Server(t.NamedTuple):
     selector: Object
 
 
-def list_watching_servers(objects: t.Iterable[Object], kind: str, namespace: Object) -> list[Server]:
+def list_watching_servers(objects: Iterable[Object], kind: str, namespace: Object) -> list[Server]:
     """Return the servers that load objects of this kind from the namespace, if the labels match."""
     prefix, servers = _FIELD_PREFIX_BY_KIND[kind], []
     for obj in objects:
@@ -47,13 +48,13 @@ def list_watching_servers(objects: t.Iterable[Object], kind: str, namespace: Obj
     return servers
 
 
-def list_selecting_servers(servers: t.Iterable[Server], labels: Labels) -> list[Server]:
+def list_selecting_servers(servers: Iterable[Server], labels: Labels) -> list[Server]:
     """Return the servers that load an object with these labels."""
     return [server for server in servers if _matches(server.selector, labels)]
 
 
 def choose_metadata(
-    desired: Object, existing: Object, configured: Labels | None, servers: t.Sequence[Server] | None
+    desired: Object, existing: Object, configured: Labels | None, servers: Sequence[Server] | None
 ) -> Object:
     """Return an object's metadata with the configured labels, or else with the kept and the detected ones.
 
@@ -82,7 +83,7 @@ def choose_metadata(
     return metadata
 
 
-def describe_selection_problem(kind: str, metadata: Object, servers: t.Sequence[Server] | None) -> str:
+def describe_selection_problem(kind: str, metadata: Object, servers: Sequence[Server] | None) -> str:
     """Return a warning if the object may not be loaded, and an empty string otherwise."""
     if servers is None or list_selecting_servers(servers, metadata["labels"]):
         return ""
@@ -97,7 +98,7 @@ def describe_selection_problem(kind: str, metadata: Object, servers: t.Sequence[
     return f"{problem} Set ``pc_monitoring_labels`` to labels that match a selector: {selectors}."
 
 
-def warn_about_blocked_scrapers(scrapers: t.Sequence[Server], policies: t.Iterable[Object]) -> list[str]:
+def warn_about_blocked_scrapers(scrapers: Sequence[Server], policies: Iterable[Object]) -> list[str]:
     """Return a warning for each NetworkPolicy whose default peers admit none of the scrapers.
 
     Scrapers are not admitted automatically. Any tenant may be able to create a Prometheus object, and the

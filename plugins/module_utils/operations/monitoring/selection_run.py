@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Mapping
 
 from ...base.aliases import Object
 from ...base.errors import BadInput, Forbidden
@@ -18,7 +18,7 @@ from .render import ObjectKey
 
 
 def label_for_prometheus(
-    ctx: ModuleContext, desired: t.Mapping[ObjectKey, Object], existing: t.Mapping[ObjectKey, Object]
+    ctx: ModuleContext, desired: Mapping[ObjectKey, Object], existing: Mapping[ObjectKey, Object]
 ) -> tuple[list[str], list[selection.Server]]:
     """Label the rule and the PodMonitors in ``desired``. Return warnings, and the servers that scrape."""
     configured = _parse_selector_labels(ctx.params["selector_labels"])

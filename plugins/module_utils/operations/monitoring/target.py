@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import json
 import re
-import typing as t
+from collections.abc import Mapping
 from dataclasses import dataclass
 
 from ...cluster.names import get_cronjob_name
@@ -33,7 +33,7 @@ class Target:
 
     namespace: str
     name: str
-    member_labels: t.Mapping[str, str]
+    member_labels: Mapping[str, str]
     pvc_templates: tuple[str, ...]
     metrics_path: str | None  # None: the server exports no metrics
     metrics_port_name: str

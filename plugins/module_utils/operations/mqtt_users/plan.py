@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable, Mapping
 
 from ...base.redact import sanitize_line
 from ...server.mqtt_records import TENANT, User, hash_password
@@ -50,7 +51,7 @@ class UserPlan(t.NamedTuple):
 
 
 def plan_users(
-    passwords: t.Mapping[str, str], stored: t.Mapping[str, User], reserved: set[str], remove_undeclared: bool
+    passwords: Mapping[str, str], stored: Mapping[str, User], reserved: set[str], remove_undeclared: bool
 ) -> UserPlan:
     """Return the changes. A correct password that is stored in plain text is replaced by its hash.
 
@@ -75,10 +76,10 @@ def plan_users(
 
 def build_desired_users(
     plan: UserPlan,
-    passwords: t.Mapping[str, str],
-    stored: t.Mapping[str, User],
+    passwords: Mapping[str, str],
+    stored: Mapping[str, User],
     now: int,
-    create_salt: t.Callable[[], str],
+    create_salt: Callable[[], str],
 ) -> dict[str, User]:
     """Return the users after the plan. A new password is dated after the old one, whatever the clocks say."""
     removed = set(plan.removed)
@@ -91,7 +92,7 @@ def build_desired_users(
 
 
 def list_revoked_users(
-    passwords: t.Mapping[str, str], stored: t.Mapping[str, User], desired: t.Mapping[str, User]
+    passwords: Mapping[str, str], stored: Mapping[str, User], desired: Mapping[str, User]
 ) -> list[str]:
     """Return the users whose stored password stops working. Hashing a password revokes nothing."""
     return sorted(

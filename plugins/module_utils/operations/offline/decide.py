@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import enum
 import typing as t
+from collections.abc import Callable
 
 from ...base.aliases import Log
 from ...base.errors import PcError, end_sentence
@@ -92,7 +93,7 @@ def _choose_step(phase: str, progress: Progress) -> Step | None:
     return Step.REVERT if progress.failed is Step.OPEN and not progress.is_undone else None
 
 
-def _can_undo(progress: Progress, may_have_served: t.Callable[[], bool]) -> bool:
+def _can_undo(progress: Progress, may_have_served: Callable[[], bool]) -> bool:
     """Return whether the run goes back after its last step has failed, which must lose no client's write."""
     failed = progress.steps[-1]
     if failed is Step.OPEN:

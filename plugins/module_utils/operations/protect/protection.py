@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import json
 import re
-import typing as t
+from collections.abc import Iterable
 
 from ...base.aliases import Object
 from ...base.errors import Forbidden, Refused
@@ -32,7 +32,7 @@ def build_policy_name(namespace: str, cluster_name: str) -> str:
 
 
 def build_policy_and_binding(
-    namespace: str, cluster_name: str, pvc_template_name: str, allowed_users: t.Iterable[str]
+    namespace: str, cluster_name: str, pvc_template_name: str, allowed_users: Iterable[str]
 ) -> list[Object]:
     """Return the ValidatingAdmissionPolicy and its binding.
 
@@ -112,7 +112,7 @@ def require_admission_policy_api(kube: Kube, cluster_name: str) -> None:
         )
 
 
-def list_changed_objects(kube: Kube, desired_objects: t.Iterable[Object]) -> list[Object]:
+def list_changed_objects(kube: Kube, desired_objects: Iterable[Object]) -> list[Object]:
     """Return the objects that are missing or have a different spec. Each passes a server-side dry run."""
     changed_objects = []
     for desired in desired_objects:

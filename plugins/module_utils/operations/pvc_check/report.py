@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable
 from datetime import datetime
 
 from ...cluster.model import Pvc, Reason, VolumeUsage
@@ -43,7 +44,7 @@ _DISK_USAGE_KEYS = (
 def build_pvc_check_result(
     observation: StorageObservation,
     evaluation: findings.PvcFindings,
-    previous_rows: t.Iterable[t.Any],
+    previous_rows: Iterable[t.Any],
     broker_storage: StorageObservation | None = None,
 ) -> Row:
     """Return the result of ``pc_pvc_check``.

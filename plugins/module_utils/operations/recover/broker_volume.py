@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import time
 import typing as t
+from collections.abc import Sequence
 
 from ...base.aliases import Object
 from ...base.errors import Refused, report_changed_on_error, retry_on_conflict
@@ -27,7 +28,7 @@ from .broker_rules import Rebind, choose_rebind
 from .volume_switch import forget_last_restore, reserve_kept_volume
 
 
-def find_named_volume(ctx: ModuleContext, volume_names: t.Sequence[str]) -> ClusterVolume | None:
+def find_named_volume(ctx: ModuleContext, volume_names: Sequence[str]) -> ClusterVolume | None:
     """Return the volume if ``pc_volumes`` names only a volume of the broker.
 
     :raises Refused: that volume cannot be used alone.

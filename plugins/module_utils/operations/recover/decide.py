@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Container, Iterator
 
 from ...base.aliases import Object
 from ...cluster import members, names, pvc_findings
@@ -36,7 +36,7 @@ PVC_PROBLEM_CODES = ("claim_terminating", "claim_lost", "claim_unknown")
 
 
 def decide_next_recovery_action(
-    state: StepState, damage: VolumeLossAssessment, declared_lost: t.Container[int]
+    state: StepState, damage: VolumeLossAssessment, declared_lost: Container[int]
 ) -> Action:
     """Return the next action of the recovery.
 
@@ -81,7 +81,7 @@ def decide_next_recovery_action(
     )
 
 
-def _list_steps_for_pvcs(state: StepState, damage: VolumeLossAssessment) -> t.Iterator[Action | None]:
+def _list_steps_for_pvcs(state: StepState, damage: VolumeLossAssessment) -> Iterator[Action | None]:
     """Yield the next action of each step, or None for a step that is done.
 
     Rebinding comes last: once a member starts, the controller would give the next member an empty volume.

@@ -10,6 +10,7 @@ from starting until the survivors have elected a leader.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Container, Iterator, Mapping
 from dataclasses import replace
 
 from ...base.aliases import Object
@@ -38,8 +39,8 @@ class VolumeLossAssessment(t.NamedTuple):
     """The state of the members' volumes: which are lost, and which are intact but not bound to their PVC."""
 
     ordinals: range
-    lost_members: t.Mapping[int, str]  # ordinal -> text that explains why the volume counts as lost
-    released_volumes: t.Mapping[int, Object]  # ordinal -> its own PersistentVolume, not bound to its PVC
+    lost_members: Mapping[int, str]  # ordinal -> text that explains why the volume counts as lost
+    released_volumes: Mapping[int, Object]  # ordinal -> its own PersistentVolume, not bound to its PVC
     keeps_serving: bool = False  # the members get those volumes back one at a time, without an outage
 
     @property
@@ -82,7 +83,7 @@ def read_last_known_good_volumes(state: StepState) -> dict[str, str]:
 
 
 def assess_volume_loss(
-    state: StepState, ordinals: range, declared_lost: t.Container[int]
+    state: StepState, ordinals: range, declared_lost: Container[int]
 ) -> VolumeLossAssessment:
     """Determine which members have lost their volumes, and which can get their last known good volume back.
 
@@ -155,7 +156,7 @@ def _will_bind_to_reserved_volume(pvc: Object, volume: Object) -> bool:
     return is_unbound and parse_persistent_volume(volume).pvc_uid in ("", pvc["metadata"]["uid"])
 
 
-def _can_restart_in_turn(state: StepState, volumes: t.Mapping[int, Object]) -> bool:
+def _can_restart_in_turn(state: StepState, volumes: Mapping[int, Object]) -> bool:
     """Return whether the cluster serves, and each of these members could catch up after a restart."""
     behavior = state.observation.snapshot_behavior
     return (
@@ -287,7 +288,7 @@ def has_rollout_without_health_checks(state: StepState) -> bool:
     )
 
 
-def check_preconditions(state: StepState, damage: VolumeLossAssessment) -> t.Iterator[Reason]:
+def check_preconditions(state: StepState, damage: VolumeLossAssessment) -> Iterator[Reason]:
     """Yield the reasons why the recovery cannot start.
 
     A hibernated cluster is rejected only if all its volumes are in place, or were restored by another tool.
@@ -353,7 +354,7 @@ def check_preconditions(state: StepState, damage: VolumeLossAssessment) -> t.Ite
 
 def _check_preconditions_if_majority_survived(
     state: StepState, damage: VolumeLossAssessment
-) -> t.Iterator[Reason]:
+) -> Iterator[Reason]:
     responding_survivors = [
         member
         for member in state.observation.members
@@ -382,9 +383,7 @@ def _check_preconditions_if_majority_survived(
             yield Reason("claim_unknown", message, ordinal)
 
 
-def _check_preconditions_if_majority_lost(
-    state: StepState, damage: VolumeLossAssessment
-) -> t.Iterator[Reason]:
+def _check_preconditions_if_majority_lost(state: StepState, damage: VolumeLossAssessment) -> Iterator[Reason]:
     if can_survivors_accept_writes(state, damage):
         message = (
             "Cannot restore the cluster from a surviving volume, because the cluster has not lost its quorum."

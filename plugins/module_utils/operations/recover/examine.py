@@ -8,6 +8,7 @@ That backup is then tested and restored like any other. The surviving volumes th
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
 from ...backups import file_lists
@@ -49,7 +50,7 @@ class SurvivingVolumeInspector:
 
     backup_run: BackupRun
     state: StepState
-    peer_addresses: t.Mapping[str, str]  # raft ID -> address, from the server configuration
+    peer_addresses: Mapping[str, str]  # raft ID -> address, from the server configuration
 
     def check_volume_and_choose_snapshot_class(self, ordinal: int) -> str:
         """Check that a member's volume can be inspected, and return the VolumeSnapshotClass to use.

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Collection, Iterable, Mapping
 
 from ...base.errors import Refused
 from ...cluster.broker_names import BROKER_ID
@@ -16,7 +16,7 @@ LIST_HINT = "To list the kept volumes, run the ``backup`` playbook with ``pc_lis
 
 
 def select_named_volumes(
-    requested: t.Iterable[str], volumes: t.Mapping[str, ClusterVolume], member_pvcs: t.Collection[str]
+    requested: Iterable[str], volumes: Mapping[str, ClusterVolume], member_pvcs: Collection[str]
 ) -> dict[str, ClusterVolume]:
     """Return the named volumes by PVC name.
 
@@ -52,7 +52,7 @@ def select_named_volumes(
     return chosen
 
 
-def describe_unverified_volumes(chosen: t.Mapping[str, ClusterVolume]) -> list[str]:
+def describe_unverified_volumes(chosen: Mapping[str, ClusterVolume]) -> list[str]:
     """Return a plan line if no record shows that the named volumes belong together."""
     unverified = [
         each.name
@@ -67,7 +67,7 @@ def describe_unverified_volumes(chosen: t.Mapping[str, ClusterVolume]) -> list[s
 
 
 def check_one_history(
-    chosen: t.Mapping[str, ClusterVolume], recorded: t.Mapping[str, str], member_pvcs: t.Collection[str]
+    chosen: Mapping[str, ClusterVolume], recorded: Mapping[str, str], member_pvcs: Collection[str]
 ) -> None:
     """Raise Refused if some members would return to an earlier state, and others would not.
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import functools
 import typing as t
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from ...backups import catalog
@@ -293,7 +294,7 @@ class Recovery(StepwiseOperation):
 
     name = "recover"
     damage: VolumeLossAssessment
-    message_loss_lines: t.Sequence[str] = ()
+    message_loss_lines: Sequence[str] = ()
     # An empty plan may name the operation that must run instead.
     volume_record: VolumeRecord | None = None
     needs_survivor_backup = False
@@ -379,7 +380,7 @@ class Recovery(StepwiseOperation):
         return []
 
     def describe_message_loss(
-        self, state: StepState, ordinals: t.Collection[int], shards_can_fail_over: bool
+        self, state: StepState, ordinals: Collection[int], shards_can_fail_over: bool
     ) -> list[str]:
         """Return plan lines that say which broker messages are lost together with these members' volumes.
 
@@ -487,7 +488,7 @@ class Recovery(StepwiseOperation):
             else {}
         )
 
-    def read_extra_kubernetes_objects(self, state: StepState) -> t.Iterator[Object | None]:
+    def read_extra_kubernetes_objects(self, state: StepState) -> Iterator[Object | None]:
         """Read the additional objects that a recovery needs.
 
         These are the members' current and last known good PersistentVolumes, the NetworkPolicy and the
@@ -504,7 +505,7 @@ class Recovery(StepwiseOperation):
         if sts.config_map:
             yield kube.get("ConfigMap", sts.config_map, self.ctx.namespace)
 
-    def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
+    def check_preconditions(self, state: StepState) -> Iterable[Reason]:
         """Return the reasons why the recovery cannot start; empty if it can."""
         return diagnosis.check_preconditions(state, self.damage)
 

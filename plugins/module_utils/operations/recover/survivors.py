@@ -9,6 +9,7 @@ and are kept. A survivor cannot show whether the lost members had any later entr
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping, Sequence
 
 from ...base.aliases import Object
 from ...base.errors import Refused
@@ -24,7 +25,7 @@ class SurvivingMember(t.NamedTuple):
     """A member that still has its volume, with the raft state and records found in a copy of that volume."""
 
     ordinal: int
-    raft_groups: t.Mapping[str, RaftGroupView]
+    raft_groups: Mapping[str, RaftGroupView]
     record_digest: RecordDigest | None  # None if the server could not list its records
 
     @property
@@ -33,7 +34,7 @@ class SurvivingMember(t.NamedTuple):
         return count_records_in_digest(self.record_digest or {})
 
 
-def describe_raft_membership_mismatch(survivor: SurvivingMember, peer_addresses: t.Mapping[str, str]) -> str:
+def describe_raft_membership_mismatch(survivor: SurvivingMember, peer_addresses: Mapping[str, str]) -> str:
     """Check that the raft voters stored on a surviving volume are this cluster's configured members.
 
     Return a clause that describes the mismatch, or an empty string if there is no mismatch.
@@ -91,7 +92,7 @@ def _has_all_data_of_other_member(candidate: SurvivingMember, other: SurvivingMe
 
 
 def choose_member_with_most_data(
-    survivors: t.Sequence[SurvivingMember], manifest: Manifest | None, profile: Profile
+    survivors: Sequence[SurvivingMember], manifest: Manifest | None, profile: Profile
 ) -> SurvivingMember:
     """Return the surviving member whose volume contains all the data of the other surviving members.
 

@@ -9,7 +9,7 @@ namespace, so the finalizer must go before new PVCs can bind to the volumes.
 from __future__ import annotations
 
 import functools
-import typing as t
+from collections.abc import Iterable, Sequence
 
 from ...base.aliases import Object
 from ...base.errors import Refused, retry_on_conflict
@@ -24,7 +24,7 @@ from ...k8s.storage.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_af
 POLL_SECONDS = 1.0
 
 
-def release_terminating_pvcs(ctx: ModuleContext, pvcs: t.Sequence[Object]) -> None:
+def release_terminating_pvcs(ctx: ModuleContext, pvcs: Sequence[Object]) -> None:
     """Set each PVC's volume to ``Retain``, and only then remove this collection's finalizers from the PVCs.
 
     In check mode the writes are dry runs.
@@ -47,20 +47,20 @@ def release_terminating_pvcs(ctx: ModuleContext, pvcs: t.Sequence[Object]) -> No
     retry_on_conflict(lambda: _remove_finalizers(ctx, pvcs))
 
 
-def _remove_finalizers(ctx: ModuleContext, pvcs: t.Iterable[Object]) -> None:
+def _remove_finalizers(ctx: ModuleContext, pvcs: Iterable[Object]) -> None:
     for pvc in _list_remaining_pvcs(ctx, pvcs):
         if patch := names.build_finalizer_removal_patch(pvc):
             ctx.kube.merge_patch(PVC_KIND, ctx.namespace, pvc["metadata"]["name"], patch, ctx.check_mode)
 
 
-def _list_remaining_pvcs(ctx: ModuleContext, pvcs: t.Iterable[Object]) -> list[Object]:
+def _list_remaining_pvcs(ctx: ModuleContext, pvcs: Iterable[Object]) -> list[Object]:
     uids = {pvc["metadata"]["uid"] for pvc in pvcs}
     return [
         pvc for pvc in ctx.kube.list_objects(PVC_KIND, ctx.namespace).items if pvc["metadata"]["uid"] in uids
     ]
 
 
-def wait_for_deletions(ctx: ModuleContext, pvcs: t.Sequence[Object]) -> None:
+def wait_for_deletions(ctx: ModuleContext, pvcs: Sequence[Object]) -> None:
     """Block until these PVCs are gone and the namespace is no longer Terminating.
 
     :raises Refused: an object is still Terminating when the step timeout expires.

@@ -8,7 +8,7 @@ PVC, so that the volume started empty. Or a tool such as Velero may have recreat
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Container, Iterator, Sequence
 
 from ...cluster import members, names
 from ...cluster.model import Reason
@@ -24,7 +24,7 @@ from .diagnosis import (
 
 
 def list_members_on_intact_volumes(
-    state: StepState, ordinals: range, declared_lost: t.Container[int]
+    state: StepState, ordinals: range, declared_lost: Container[int]
 ) -> list[int]:
     """Return the ordinals of the members whose volume is not the recorded one, but shows no sign of loss.
 
@@ -57,7 +57,7 @@ def list_members_on_intact_volumes(
     return intact
 
 
-def were_volumes_restored(state: StepState, ordinals: t.Sequence[int], named: t.Container[str]) -> bool:
+def were_volumes_restored(state: StepState, ordinals: Sequence[int], named: Container[str]) -> bool:
     """Return whether each of these members' PVCs was created with data, or has a volume in ``named``."""
     return bool(ordinals) and all(
         pvc and (data_annotations.was_created_with_data(pvc) or pvc["spec"]["volumeName"] in named)
@@ -65,7 +65,7 @@ def were_volumes_restored(state: StepState, ordinals: t.Sequence[int], named: t.
     )
 
 
-def offer_earlier_volumes(state: StepState, ordinals: t.Sequence[int]) -> list[str]:
+def offer_earlier_volumes(state: StepState, ordinals: Sequence[int]) -> list[str]:
     """Return a plan line about these members' recorded volumes, if all of them still exist."""
     volumes = [
         each["metadata"]["name"]
@@ -77,8 +77,8 @@ def offer_earlier_volumes(state: StepState, ordinals: t.Sequence[int]) -> list[s
 
 
 def check_majority_uses_recorded_volumes(
-    state: StepState, damage: VolumeLossAssessment, intact_ordinals: t.Sequence[int]
-) -> t.Iterator[Reason]:
+    state: StepState, damage: VolumeLossAssessment, intact_ordinals: Sequence[int]
+) -> Iterator[Reason]:
     """Yield a reason if the cluster depends on unrecorded volumes, which only the user can vouch for.
 
     Yield nothing if the PVCs were recreated empty and the recorded volumes can be bound again.

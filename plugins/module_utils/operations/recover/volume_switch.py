@@ -9,7 +9,7 @@ on a mixture of both.
 from __future__ import annotations
 
 import time
-import typing as t
+from collections.abc import Container, Iterator, Sequence
 from dataclasses import replace
 
 from ...base.aliases import Object
@@ -38,7 +38,7 @@ from ...records.names import RESTORE_LABEL, STATEFULSET_LABEL, get_restore_journ
 from . import named_volumes, terminating
 
 
-def switch_to_named_volumes(ctx: ModuleContext, volume_names: t.Sequence[str]) -> list[str]:
+def switch_to_named_volumes(ctx: ModuleContext, volume_names: Sequence[str]) -> list[str]:
     """Switch the volumes, except in check mode. Return the plan, which is empty if nothing is left to do."""
     return list(run_operation(VolumeSwitch(ctx, volume_names))["plan"]) if volume_names else []
 
@@ -63,7 +63,7 @@ class VolumeSwitch(Operation):
 
     name = "recover"
 
-    def __init__(self, ctx: ModuleContext, volume_names: t.Sequence[str]) -> None:
+    def __init__(self, ctx: ModuleContext, volume_names: Sequence[str]) -> None:
         super().__init__(ctx)
         self._volume_names = volume_names
 
@@ -112,7 +112,7 @@ class VolumeSwitch(Operation):
         pvc_writes.check_replaceable(self.ctx.kube, self._list_old_pvcs())
         self.ctx.progress.log_changes([f"plan: {line}" for line in self.result["plan"]])
 
-    def _check_members(self, chosen: t.Container[str]) -> t.Iterator[Reason]:
+    def _check_members(self, chosen: Container[str]) -> Iterator[Reason]:
         """Yield a reason if a pod cannot be stopped, or a member that keeps its volume is not dependable."""
         ctx = self.ctx
         health = evaluate_health(

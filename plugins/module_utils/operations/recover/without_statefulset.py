@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import shlex
-import typing as t
+from collections.abc import Collection, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from ...base.aliases import Object
@@ -139,7 +139,7 @@ class VolumeReservation(Operation):
 
 
 def _choose_profile(
-    ctx: ModuleContext, options: RecoverOptions, pvcs: t.Iterable[Object], volumes: t.Iterable[Object]
+    ctx: ModuleContext, options: RecoverOptions, pvcs: Iterable[Object], volumes: Iterable[Object]
 ) -> Profile:
     """Return the profile that the deployment will use, which determines the members' ordinals.
 
@@ -170,7 +170,7 @@ def _choose_profile(
 
 
 def _read_named_volumes(
-    ctx: ModuleContext, volume_names: t.Sequence[str], spec: settings.ClusterSpec, pvcs: t.Collection[str]
+    ctx: ModuleContext, volume_names: Sequence[str], spec: settings.ClusterSpec, pvcs: Collection[str]
 ) -> dict[str, ClusterVolume]:
     if not volume_names:
         return {}
@@ -199,9 +199,9 @@ def _read_named_volumes(
 
 def select_candidates(
     spec: settings.ClusterSpec,
-    pvcs: t.Mapping[str, Object],
-    volumes: t.Sequence[Object],
-    chosen: t.Mapping[str, ClusterVolume],
+    pvcs: Mapping[str, Object],
+    volumes: Sequence[Object],
+    chosen: Mapping[str, ClusterVolume],
 ) -> list[Object]:
     """Return the volumes that the members may get, in the form that ``find_leftover_volumes`` accepts.
 
@@ -230,7 +230,7 @@ def _clear_given_up_mark(volume: Object) -> Object:
     return {**volume, "metadata": {**volume["metadata"], "annotations": annotations}}
 
 
-def _find_largest_pvc_size(requested: str | None, volumes: t.Iterable[Object], used: t.Container[str]) -> str:
+def _find_largest_pvc_size(requested: str | None, volumes: Iterable[Object], used: Container[str]) -> str:
     """Return the capacity of the smallest volume. Kubernetes would give a larger PVC a new, empty volume.
 
     :raises Refused: the user asks for a larger size.
@@ -271,7 +271,7 @@ def _raise_if_member_count_would_be_lost(spec: settings.ClusterSpec) -> None:
 
 
 def _predict_volumes_after_deletion(
-    volumes: t.Iterable[Object], terminating_pvcs: t.Iterable[Object]
+    volumes: Iterable[Object], terminating_pvcs: Iterable[Object]
 ) -> list[Object]:
     """Return the volumes as they will be once those of the Terminating PVCs are set to ``Retain``.
 
@@ -292,7 +292,7 @@ def _predict_volumes_after_deletion(
 
 
 def _describe_deletions(
-    namespace: str, terminating_pvcs: t.Sequence[Object], is_namespace_terminating: bool
+    namespace: str, terminating_pvcs: Sequence[Object], is_namespace_terminating: bool
 ) -> list[str]:
     lines = [
         f"PVC {pvc['metadata']['name']} is Terminating: its volume is retained, and Kubernetes is then"
@@ -311,9 +311,9 @@ def _describe_deletions(
 
 def check_volumes_belong_together(
     spec: settings.ClusterSpec,
-    pvcs: t.Mapping[str, Object],
-    reserved: t.Mapping[str, leftover_volumes.LeftoverVolume],
-    volumes: t.Sequence[Object],
+    pvcs: Mapping[str, Object],
+    reserved: Mapping[str, leftover_volumes.LeftoverVolume],
+    volumes: Sequence[Object],
 ) -> list[Refused]:
     """Return an error if the members would start on volumes of different clusters, named or not."""
     chosen = {
@@ -330,7 +330,7 @@ def check_volumes_belong_together(
 
 
 def check_for_unused_volumes(
-    spec: settings.ClusterSpec, pvc_names_with_volume: t.Container[str], volumes: t.Sequence[Object]
+    spec: settings.ClusterSpec, pvc_names_with_volume: Container[str], volumes: Sequence[Object]
 ) -> list[Refused]:
     """Return an error if volumes of deleted PVCs still exist that a recovery does not use by itself.
 
@@ -358,10 +358,10 @@ def check_for_unused_volumes(
 
 def _check_leftover_volumes_are_unambiguous(
     spec: settings.ClusterSpec,
-    pvc_names: t.Container[str],
-    volumes: t.Sequence[Object],
+    pvc_names: Container[str],
+    volumes: Sequence[Object],
     is_member_count_known: bool,
-) -> t.Iterator[Refused]:
+) -> Iterator[Refused]:
     """Yield an error if it is unclear which leftover volumes belong to the cluster.
 
     Without the StatefulSet, nothing records the members' last volumes or the number of members. That matters

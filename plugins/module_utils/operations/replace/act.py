@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 
 from ...base.aliases import Object
@@ -314,7 +315,7 @@ def _is_start_of_new_attempt(record: ReplacementRecord | None, state: ReplaceSta
     )
 
 
-def _catch_dry_run_error(dry_run: t.Callable[..., None], *args: t.Any) -> Refused | None:
+def _catch_dry_run_error(dry_run: Callable[..., None], *args: t.Any) -> Refused | None:
     try:
         dry_run(*args)
     except Conflict:

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable
 
 from ...base.aliases import Object
 from ...base.errors import Refused
@@ -157,7 +157,7 @@ def _plan_old_pvc_deletion(pvc: Pvc | None, volume: PersistentVolumeView | Reaso
 
 
 def list_retained_volumes(
-    record: ReplacementRecord | None, earlier_volumes: t.Iterable[str] = ()
+    record: ReplacementRecord | None, earlier_volumes: Iterable[str] = ()
 ) -> list[Object]:
     """Return the retained PersistentVolumes, each with the command that deletes the volume and its data.
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from ...base.aliases import Object
@@ -266,7 +267,7 @@ def _choose_action_for_rescheduled_member(
     return Done(kept_volume=True)
 
 
-def list_reached_milestones(state: DeadNodeState, options: DeadNodeOptions) -> t.Iterator[model.ProgressFact]:
+def list_reached_milestones(state: DeadNodeState, options: DeadNodeOptions) -> Iterator[model.ProgressFact]:
     """Yield the milestones reached so far in moving the member off the node.
 
     The caller counts a milestone that it has not seen before as progress.

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable
 from dataclasses import replace
 
 from ...base.aliases import Object
@@ -42,7 +43,7 @@ class NodeEvacuation(LoopOperation[DeadNodeState]):
         self,
         ctx: ModuleContext,
         options: DeadNodeOptions,
-        check_messages: t.Callable[[Observation], list[Object]],
+        check_messages: Callable[[Observation], list[Object]],
     ) -> None:
         """Prepare the operation.
 

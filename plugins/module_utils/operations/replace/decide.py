@@ -11,6 +11,7 @@ The StatefulSet controller can then create a new PVC.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterator
 from dataclasses import replace
 
 from ...base.errors import end_sentence
@@ -523,7 +524,7 @@ def update_run_history(
 
 def _list_reached_milestones(
     state: ReplaceState, options: ReplaceOptions, stability: model.Stability, stall_kind: str
-) -> t.Iterator[model.ProgressFact]:
+) -> Iterator[model.ProgressFact]:
     """Yield the milestones that the replacement has reached.
 
     The caller counts a milestone that it has not seen before as progress. Milestones count again in each

@@ -8,6 +8,7 @@ This file also summarizes the raft groups for the module's result. Pure.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping
 from dataclasses import dataclass
 
 from ...cluster import names
@@ -46,7 +47,7 @@ class LoggedProgress:
 
 
 # The progress lines of the actions whose description needs no details.
-ACTION_DESCRIPTIONS: t.Mapping[type, str] = {
+ACTION_DESCRIPTIONS: Mapping[type, str] = {
     AddFinalizer: "adding a finalizer to the PVC, so that no new pod starts once the PVC is deleted",
     DeleteMemberPvc: "deleting the PVC, which stays in Terminating until the member can get a new volume",
     StopMember: "deleting the pod to stop the member",

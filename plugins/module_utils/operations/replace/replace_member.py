@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable, Mapping
 
 from ...base.aliases import Object
 from ...base.errors import BadInput
@@ -18,7 +19,7 @@ from . import seed
 from .run import build_replace_options, replace_member, replace_member_on_dead_node
 
 # Runs an operation on these ordinals, after moving the raft leaders if needed.
-LeaderMover: t.TypeAlias = t.Callable[[ModuleContext, list[int], t.Callable[[], Object]], Object]
+LeaderMover: t.TypeAlias = Callable[[ModuleContext, list[int], Callable[[], Object]], Object]
 
 
 def run_replacement(ctx: ModuleContext, run_after_moving_leaders: LeaderMover) -> dict[str, t.Any]:
@@ -68,7 +69,7 @@ def _may_store_topics(ctx: ModuleContext, ordinal: int) -> bool:
     return placement is None or any(node_id in shard.replicas for shard in placement.shards)
 
 
-def _choose_how_to_populate_volume(params: t.Mapping[str, t.Any]) -> str:
+def _choose_how_to_populate_volume(params: Mapping[str, t.Any]) -> str:
     """Return how the new volume gets its data, as one of ``seed.FILL_MODES``.
 
     The result is the ``fill`` option, except that setting ``seed_from`` turns ``auto`` into ``seed``.

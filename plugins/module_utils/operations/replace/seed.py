@@ -19,7 +19,7 @@ A seed loses no acknowledged write if all of these are true:
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterator
 from dataclasses import replace
 
 from ...cluster import content, held_logs, names
@@ -114,7 +114,7 @@ EMPTY_VOLUME_RISKS = {
 }
 
 
-def list_reasons_cloning_is_impossible(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Reason]:
+def list_reasons_cloning_is_impossible(state: ReplaceState, options: ReplaceOptions) -> Iterator[Reason]:
     """Yield the reasons why no healthy member's volume could be cloned after this member has stopped."""
     yield from (
         check_requested_clone_source(state, options)
@@ -141,7 +141,7 @@ def wait_for_write_rate_measurement(state: ReplaceState) -> Wait | None:
     return None
 
 
-def check_requested_clone_source(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Reason]:
+def check_requested_clone_source(state: ReplaceState, options: ReplaceOptions) -> Iterator[Reason]:
     """Yield the reasons why the volume of the member that the user chose cannot be cloned.
 
     Raft lag is not a reason, because a lagging member catches up.
@@ -160,7 +160,7 @@ def check_requested_clone_source(state: ReplaceState, options: ReplaceOptions) -
         yield incomplete_members[options.source_ordinal]
 
 
-def _check_healthy_source_exists(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Reason]:
+def _check_healthy_source_exists(state: ReplaceState, options: ReplaceOptions) -> Iterator[Reason]:
     without_target = _exclude_member(state.observation, options.ordinal)
     ambiguity = content.find_unexplained_extra_records(without_target)
     if ambiguity:

@@ -7,7 +7,7 @@ All functions are pure.
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable
 
 from ...base.aliases import Object
 from ...base.reasons import get_rule
@@ -56,7 +56,7 @@ def build_initial_replacement_record(
 
 
 def build_progress_annotation_patch(
-    sts: StatefulSetView, record: ReplacementRecord | None, members: t.Iterable[Member]
+    sts: StatefulSetView, record: ReplacementRecord | None, members: Iterable[Member]
 ) -> Object:
     """Return the patch that stores the replacement's progress in an annotation on the StatefulSet.
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Sequence
 
 from . import formatting
 from .model import OperationReport, PvcExpansion
@@ -35,7 +36,7 @@ class Bar(t.NamedTuple):
     css_class: str
 
 
-def draw_bar_group(heading: str, bars: t.Sequence[Bar], width: float, y: float) -> tuple[list[Shape], float]:
+def draw_bar_group(heading: str, bars: Sequence[Bar], width: float, y: float) -> tuple[list[Shape], float]:
     """Draw a heading with bars below it, all on the same scale.
 
     Return the shapes and the y coordinate of their bottom edge.

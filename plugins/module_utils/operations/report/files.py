@@ -7,7 +7,7 @@ from __future__ import annotations
 import bisect
 import functools
 import os
-import typing as t
+from collections.abc import Sequence
 
 from ...base import local_files
 from ...base.errors import BadInput, Refused
@@ -28,7 +28,7 @@ MAX_PAGE_BYTES = 1_000_000
 
 
 def read_stored_receipts(
-    kube: Kube, namespace: str, name: str, requested: t.Sequence[str]
+    kube: Kube, namespace: str, name: str, requested: Sequence[str]
 ) -> list[OperationReport]:
     """Read the receipts (operation records) in the ConfigMap ``NAME-receipts``, skipping invalid ones.
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 
 from ...base.compat import UTC
@@ -112,7 +113,7 @@ def format_operation_title(operation: OperationReport) -> str:
     return f"{kind} (version {version})" if version else kind
 
 
-def _format_versions(versions: t.Iterable[str]) -> str:
+def _format_versions(versions: Iterable[str]) -> str:
     """Return the distinct versions as a sorted, comma-separated list."""
     return ", ".join(sorted({version for version in versions if version}))
 
@@ -252,7 +253,7 @@ def _format_duration_or_count(value: float | None, unit: str) -> str:
     return format_duration(value) if value is None or unit == "s" else f"{value:g}"
 
 
-def format_latency(latency_ms: t.Mapping[str, float]) -> str:
+def format_latency(latency_ms: Mapping[str, float]) -> str:
     """Return the recorded median, p99 and maximum latency as text, or "unknown" if none is recorded."""
     parts = [
         f"{name} {format_milliseconds(latency_ms[name])}"
@@ -346,7 +347,7 @@ def format_count(count: int, singular: str, plural: str = "") -> str:
     return f"{count:,} {singular if count == 1 else plural_form}"
 
 
-def summarize_newest_backup(backups: t.Sequence[BackupSummary], now: float) -> tuple[str, str]:
+def summarize_newest_backup(backups: Sequence[BackupSummary], now: float) -> tuple[str, str]:
     """Return a line of text about the backups, and its severity ("good", "note" or "bad").
 
     The text describes the newest usable backup and says when a restore was last tested.

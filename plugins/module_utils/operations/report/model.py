@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from ...base.untrusted import read_record
@@ -81,7 +82,7 @@ class MemberRestart:
     elections: int | None = None
     downtime_ms: float | None = None
     write_gap_ms: float | None = None
-    write_latency_ms: t.Mapping[str, float] = field(default_factory=dict)
+    write_latency_ms: Mapping[str, float] = field(default_factory=dict)
     publish_gap_ms: float | None = None
     delivery_delay_ms: float | None = None
 
@@ -116,9 +117,9 @@ class OperationReport:
     leadership_periods: tuple[LeadershipPeriod, ...] = ()
     write_gaps: tuple[tuple[float, float], ...] = ()  # (start, duration) in seconds
     write_probe: WriteProbeSummary = field(default_factory=WriteProbeSummary)
-    write_latency_ms: t.Mapping[str, float] = field(default_factory=dict)
-    forecast: t.Mapping[str, float] = field(default_factory=dict)
-    measured: t.Mapping[str, float] = field(default_factory=dict)
+    write_latency_ms: Mapping[str, float] = field(default_factory=dict)
+    forecast: Mapping[str, float] = field(default_factory=dict)
+    measured: Mapping[str, float] = field(default_factory=dict)
     pvcs: tuple[PvcExpansion, ...] = ()
     notes: tuple[str, ...] = ()
     # The member, cluster or backup that the operation acted on. Empty if it went member by member.

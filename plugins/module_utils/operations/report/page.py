@@ -9,6 +9,7 @@ and the Content Security Policy forbids scripts and requests.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable, Sequence
 
 from ...base import compat
 from ...base.aliases import Object
@@ -137,8 +138,8 @@ class ReportContent(t.NamedTuple):
     """
 
     title: str
-    operations: t.Sequence[OperationReport]
-    backups: t.Sequence[BackupSummary] | None
+    operations: Sequence[OperationReport]
+    backups: Sequence[BackupSummary] | None
     backups_error: str
     now: float
     omitted_receipt_count: int = 0  # older receipts that were omitted to limit the page size
@@ -192,7 +193,7 @@ def _format_omitted_receipts_notice(count: int) -> str:
     return f"This page omits {receipts} to stay within its size limit. " if count else ""
 
 
-def _format_time_range(operations: t.Sequence[OperationReport]) -> str:
+def _format_time_range(operations: Sequence[OperationReport]) -> str:
     if not operations:
         return ""
 
@@ -236,7 +237,7 @@ def _build_operation_section(
     }
 
 
-def _list_chart_builders(operation: OperationReport) -> list[t.Callable[[float], Picture]]:
+def _list_chart_builders(operation: OperationReport) -> list[Callable[[float], Picture]]:
     """Return one drawing function per chart. Each function takes the chart width.
 
     The list is empty for an operation on a single member, cluster or backup, such as a restore.
@@ -244,7 +245,7 @@ def _list_chart_builders(operation: OperationReport) -> list[t.Callable[[float],
     if operation.target_name:
         return []
 
-    builders: list[t.Callable[[float], Picture]] = [
+    builders: list[Callable[[float], Picture]] = [
         lambda width: (
             draw_pvc_expansion_chart(operation, width) if operation.pvcs else draw_timeline(operation, width)
         )

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import itertools
 import typing as t
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from ...engine.receipt import STEP_PHASES
 from ...records.receipts import MemberState, StoredStep
@@ -89,7 +90,7 @@ def _derive_end_times_from_durations(step: StoredStep) -> dict[str, float]:
 
 
 def split_restart_into_phases(
-    start: float, end: float, phase_ends: t.Mapping[str, float]
+    start: float, end: float, phase_ends: Mapping[str, float]
 ) -> tuple[RestartPhase, ...]:
     """Split a member's restart into consecutive phases.
 
@@ -127,7 +128,7 @@ def list_leader_changes(step: StoredStep, start: float, end: float) -> list[Lead
     return [LeaderChange(start + each.at, each.group, each.member, each.term) for each in step.leaders]
 
 
-def _list_leaders(state: MemberState, at_seconds: float) -> t.Iterator[LeaderChange]:
+def _list_leaders(state: MemberState, at_seconds: float) -> Iterator[LeaderChange]:
     for group, status in state.groups.items():
         member = None if status.leader is None else status.leader - 1  # a raft ID is the ordinal + 1
         yield LeaderChange(at_seconds, group, member, status.term)
@@ -141,7 +142,7 @@ class SingleGroupLeadershipPeriod(t.NamedTuple):
     group_and_term: tuple[str, int | None]
 
 
-def build_leadership_periods(changes: t.Iterable[LeaderChange], end: float) -> tuple[LeadershipPeriod, ...]:
+def build_leadership_periods(changes: Iterable[LeaderChange], end: float) -> tuple[LeadershipPeriod, ...]:
     """Turn a list of leader changes into the time spans in which each member was a raft leader.
 
     A new span starts whenever the groups that the member leads, or their raft terms, change.
@@ -163,7 +164,7 @@ def build_leadership_periods(changes: t.Iterable[LeaderChange], end: float) -> t
 
 
 def _merge_leadership_periods(
-    member: int, leaderships: t.Sequence[SingleGroupLeadershipPeriod]
+    member: int, leaderships: Sequence[SingleGroupLeadershipPeriod]
 ) -> list[LeadershipPeriod]:
     """Merge one member's leadership spans, which are per raft group, into a single timeline.
 

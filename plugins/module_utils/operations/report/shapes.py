@@ -8,6 +8,7 @@ The layout is separate from the SVG output, so that tests can inspect the shapes
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable
 from dataclasses import dataclass
 
 DEFAULT_CHAR_WIDTH_EM = 0.6  # a character's width in the widest system font, relative to the font size
@@ -149,7 +150,7 @@ def wrap_text(text: str, font_size: float, max_width: float, max_lines: int) -> 
     return lines
 
 
-def move_shapes(shapes: t.Iterable[Shape], dx: float, dy: float) -> list[Shape]:
+def move_shapes(shapes: Iterable[Shape], dx: float, dy: float) -> list[Shape]:
     """Return the shapes moved right by ``dx`` and down by ``dy``."""
     moved_shapes: list[Shape] = []
     for shape in shapes:
@@ -182,7 +183,7 @@ def draw_diamond(x: float, y: float, tooltip: str = "") -> Curve:
     return Curve(((top, right, bottom, left),), "diamond", tooltip, is_closed=True)
 
 
-def draw_legend(symbols: t.Iterable[str], width: float, y: float) -> tuple[list[Shape], float]:
+def draw_legend(symbols: Iterable[str], width: float, y: float) -> tuple[list[Shape], float]:
     """Draw the chart legend, wrapped into rows that fit ``width``.
 
     Return the shapes and the y coordinate of their bottom edge.

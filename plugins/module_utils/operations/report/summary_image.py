@@ -7,7 +7,7 @@ The image shows the newest operation in full, and each earlier operation on one 
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Sequence
 
 from . import formatting
 from .bar_charts import draw_forecast_vs_measured_chart, draw_pvc_expansion_chart
@@ -31,7 +31,7 @@ MAX_HINT_LINES = 6
 
 
 def draw_summary_image(
-    title: str, operations: t.Sequence[OperationReport], backups: t.Sequence[BackupSummary] | None, now: float
+    title: str, operations: Sequence[OperationReport], backups: Sequence[BackupSummary] | None, now: float
 ) -> Picture:
     """Return the summary image of the operations and backups, including its background.
 
@@ -134,7 +134,7 @@ def _draw_key_metrics(operation: OperationReport, y: float) -> tuple[list[Shape]
     return shapes, y + 50 * row_count + 14
 
 
-def _draw_earlier_operations(operations: t.Sequence[OperationReport], y: float) -> tuple[list[Shape], float]:
+def _draw_earlier_operations(operations: Sequence[OperationReport], y: float) -> tuple[list[Shape], float]:
     shapes: list[Shape] = [
         draw_line(MARGIN, y, IMAGE_WIDTH - MARGIN, y, "edge"),
         Label(MARGIN, y + 26, "Earlier operations", 13, "strong"),

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Sequence
 
 from . import formatting
 from .model import BackupSummary, MemberRestart, OperationReport
@@ -160,7 +161,7 @@ def _build_member_row(operation: OperationReport, step: MemberRestart) -> tuple[
     )
 
 
-def build_backups_table(backups: t.Sequence[BackupSummary], now: float) -> Table:
+def build_backups_table(backups: Sequence[BackupSummary], now: float) -> Table:
     """Return a table with one row per backup, including its verification level and whether it is usable."""
     columns = (
         "Backup",
@@ -200,7 +201,7 @@ def _build_backup_row(backup: BackupSummary, now: float) -> tuple[str, ...]:
     )
 
 
-def build_overview_rows(operations: t.Sequence[OperationReport]) -> list[tuple[str, ...]]:
+def build_overview_rows(operations: Sequence[OperationReport]) -> list[tuple[str, ...]]:
     """Return one row for each operation, and a last row for all operations together.
 
     The cells are start time, duration, longest write gap, leader elections and number of stop reasons.

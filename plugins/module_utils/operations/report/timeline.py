@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from ...records.receipts import WriteProbeSummary
@@ -150,7 +150,7 @@ def _list_legend_symbols(operation: OperationReport) -> list[str]:
     return [symbol for symbol in LEGEND_LABELS if symbol in used_symbols]
 
 
-def _draw_time_axis(axis: TimeAxis, top: float, bottom: float) -> t.Iterator[Shape]:
+def _draw_time_axis(axis: TimeAxis, top: float, bottom: float) -> Iterator[Shape]:
     max_intervals = 4 if axis.is_narrow else 8
     for tick_seconds in choose_axis_tick_times(axis.total_seconds, max_intervals):
         x = axis.seconds_to_x(tick_seconds)
@@ -200,7 +200,7 @@ def _draw_member_lane(
     return shapes, y + LAG_CURVE_HEIGHT + 10
 
 
-def _format_member_subtitle(steps: t.Sequence[MemberRestart], axis: TimeAxis) -> list[str]:
+def _format_member_subtitle(steps: Sequence[MemberRestart], axis: TimeAxis) -> list[str]:
     """Return the lines below a member's name: its version change and its downtime."""
     if not steps:
         return ["not restarted"]
@@ -209,7 +209,7 @@ def _format_member_subtitle(steps: t.Sequence[MemberRestart], axis: TimeAxis) ->
 
 
 def _draw_lane_heading(
-    name: str, subtitle_lines: t.Sequence[str], axis: TimeAxis, y: float
+    name: str, subtitle_lines: Sequence[str], axis: TimeAxis, y: float
 ) -> tuple[list[Shape], float]:
     """Draw the name and the subtitle lines of one timeline lane.
 
@@ -230,7 +230,7 @@ def _draw_lane_heading(
 
 def _draw_leadership_periods(
     operation: OperationReport, ordinal: int, axis: TimeAxis, y: float
-) -> t.Iterator[Shape]:
+) -> Iterator[Shape]:
     """Yield a line, a marker and a label for each period in which the member was a raft leader.
 
     The label normally goes to the right of the marker. It goes to the left if only that side has enough
@@ -260,7 +260,7 @@ def _draw_leadership_periods(
 
 def _draw_restart_bar(
     operation: OperationReport, step: MemberRestart, axis: TimeAxis, y: float
-) -> t.Iterator[Shape]:
+) -> Iterator[Shape]:
     """Yield the bar for one member's restart: a box for each phase, and a label.
 
     The label shows the duration of a finished restart, or the reason why the operation stopped.
@@ -283,7 +283,7 @@ def _draw_restart_bar(
         yield from _draw_label_next_to_bar(text, "bad", step, axis, y + 16)
 
 
-def _draw_phase_box(phase: RestartPhase, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
+def _draw_phase_box(phase: RestartPhase, axis: TimeAxis, y: float) -> Iterator[Shape]:
     text = formatting.PHASE_LABELS[phase.name]
     tooltip = f"{text}: {formatting.format_duration(phase.end_seconds - phase.start_seconds)}"
     if phase.kind == "stuck":
@@ -304,7 +304,7 @@ def _draw_phase_box(phase: RestartPhase, axis: TimeAxis, y: float) -> t.Iterator
 
 def _draw_label_next_to_bar(
     text: str, css_class: str, step: MemberRestart, axis: TimeAxis, y: float
-) -> t.Iterator[Shape]:
+) -> Iterator[Shape]:
     """Yield a label to the right of a restart's bar, or to the left if it does not fit on the right."""
     start_x = axis.seconds_to_x(step.start_seconds)
     end_x = axis.seconds_to_x(step.end_seconds)
@@ -320,7 +320,7 @@ def _draw_label_next_to_bar(
         yield Label(start_x - 7, y, text, SMALL_FONT_SIZE, css_class, "end")
 
 
-def _draw_lag_curve(step: MemberRestart, peak_lag: int, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
+def _draw_lag_curve(step: MemberRestart, peak_lag: int, axis: TimeAxis, y: float) -> Iterator[Shape]:
     """Yield the member's raft lag over time. The curve has a gap wherever the member did not answer."""
     baseline_y = y + LAG_CURVE_HEIGHT
     segments: list[list[tuple[float, float]]] = [[]]
@@ -350,7 +350,7 @@ def _draw_lag_curve(step: MemberRestart, peak_lag: int, axis: TimeAxis, y: float
     yield from _draw_peak_lag_label(step, axis, baseline_y - 7)
 
 
-def _draw_peak_lag_label(step: MemberRestart, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
+def _draw_peak_lag_label(step: MemberRestart, axis: TimeAxis, y: float) -> Iterator[Shape]:
     """Yield a label with the member's peak raft lag, placed after the peak, where the curve is low."""
     samples = [(seconds, entries) for seconds, entries in step.lag_samples if entries is not None]
     peak_seconds, peak_lag = max(samples, key=lambda point: point[1], default=(0.0, 0))
@@ -391,7 +391,7 @@ def _draw_write_probe_lane(operation: OperationReport, axis: TimeAxis, y: float)
     return shapes, row_y + 42
 
 
-def _draw_write_gaps(operation: OperationReport, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
+def _draw_write_gaps(operation: OperationReport, axis: TimeAxis, y: float) -> Iterator[Shape]:
     next_free_x = axis.left_x
     for start_seconds, duration_seconds in operation.write_gaps:
         start_x = axis.seconds_to_x(start_seconds)
@@ -409,7 +409,7 @@ def _draw_write_gaps(operation: OperationReport, axis: TimeAxis, y: float) -> t.
             next_free_x = middle + half_width + 8
 
 
-def _draw_latency_label(step: MemberRestart, axis: TimeAxis, y: float) -> t.Iterator[Shape]:
+def _draw_latency_label(step: MemberRestart, axis: TimeAxis, y: float) -> Iterator[Shape]:
     """Yield a label with the median write latency during one member's restart, and the p99 if it fits."""
     if "median" not in step.write_latency_ms:
         return

@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import threading
 import typing as t
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 
 from ...base.aliases import Object
@@ -79,7 +80,7 @@ class RestoreExecutor:
             return False
         return True
 
-    def _build_action_handlers(self) -> dict[type, t.Callable[[RestoreState, t.Any], None]]:
+    def _build_action_handlers(self) -> dict[type, Callable[[RestoreState, t.Any], None]]:
         """Return the handler for each type of write action."""
         return {
             model.SaveOriginalState: self._save_original_state_in_journal,
@@ -450,8 +451,6 @@ def _get_journal(state: RestoreState) -> RestoreJournal:
     return t.cast(RestoreJournal, state.journal)
 
 
-def _merge_highest_log_indexes(
-    recorded: t.Mapping[str, int], observed: t.Mapping[str, int]
-) -> dict[str, int]:
+def _merge_highest_log_indexes(recorded: Mapping[str, int], observed: Mapping[str, int]) -> dict[str, int]:
     groups = {*recorded, *observed}
     return {group: max(recorded.get(group, 0), observed.get(group, 0)) for group in groups}

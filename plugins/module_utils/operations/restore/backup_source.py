@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from ...backups import catalog, lineage, methods, restic_manifests
@@ -150,7 +151,7 @@ def _list_other_clusters(ctx: ModuleContext, progress: Progress) -> list[str]:
     return []
 
 
-def _warn_about_other_keys(newer: t.Iterable[StoredBackup], search: BackupSearch) -> list[str]:
+def _warn_about_other_keys(newer: Iterable[StoredBackup], search: BackupSearch) -> list[str]:
     """Return a warning for the newest of the skipped backups that the signing key does not verify."""
     return [
         f"{code}: The newer backup {backup.id} was skipped, because {_CAUSE_BY_SIGNATURE_CODE[code]}"
@@ -160,7 +161,7 @@ def _warn_about_other_keys(newer: t.Iterable[StoredBackup], search: BackupSearch
 
 
 def _select_latest(
-    backups: t.Sequence[StoredBackup], search: BackupSearch, progress: Progress
+    backups: Sequence[StoredBackup], search: BackupSearch, progress: Progress
 ) -> StoredBackup | None:
     """Return the newest usable backup, and log the newer ones. Return None if there is no usable backup.
 
@@ -190,7 +191,7 @@ def _select_latest(
 
 
 def _suggest_backup_of_earlier_cluster(
-    latest: StoredBackup, backups: t.Iterable[StoredBackup], keys: SigningKeys | None, progress: Progress
+    latest: StoredBackup, backups: Iterable[StoredBackup], keys: SigningKeys | None, progress: Progress
 ) -> None:
     """Log the newest backup of another lineage, because the latest may be that of an empty, new cluster."""
     for backup in backups if latest.manifest.lineage else ():
@@ -204,7 +205,7 @@ def _suggest_backup_of_earlier_cluster(
 
 
 def _suggest_older_complete_backup(
-    backups: t.Iterable[StoredBackup], keys: SigningKeys | None, progress: Progress
+    backups: Iterable[StoredBackup], keys: SigningKeys | None, progress: Progress
 ) -> None:
     """Log the ID of the newest backup that contains the broker messages of every member.
 
@@ -252,7 +253,7 @@ def build_read_only_job_runner(
 
 
 def build_mover_config_for_backup(
-    ctx: ModuleContext, labels: t.Mapping[str, str], manifest: Manifest | None, is_restore_test: bool = False
+    ctx: ModuleContext, labels: Mapping[str, str], manifest: Manifest | None, is_restore_test: bool = False
 ) -> DataMoverConfig:
     """Return the configuration for the data mover (restic and rclone) Jobs.
 

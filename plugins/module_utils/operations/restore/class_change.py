@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import copy
-import typing as t
+from collections.abc import Sequence
 from dataclasses import replace
 
 from ...base.aliases import Object
@@ -34,7 +34,7 @@ def set_class_in_manifest(manifest: Manifest, class_name: str) -> Manifest:
     return changed
 
 
-def choose_replacement(classes: t.Sequence[Object]) -> str:
+def choose_replacement(classes: Sequence[Object]) -> str:
     """Return the cluster's only StorageClass, or else its only default one; empty if there is neither."""
     candidates = classes if len(classes) == 1 else list(filter(is_default_class, classes))
     return str(candidates[0]["metadata"]["name"]) if len(candidates) == 1 else ""

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Collection, Iterable, Mapping
 
 from ...base.aliases import Object
 from ...cluster.names import DEFAULT_SCRAPER_PEER, MONITORING_POLICY_SUFFIX, OPENSHIFT_SCRAPER_PEER
@@ -20,7 +20,7 @@ from ...records.names import get_restore_journal_config_map_name
 
 
 def build_temporary_network_policy(
-    journal: RestoreJournal, member_labels: t.Mapping[str, str], api_server_cidrs: t.Iterable[ApiServerSource]
+    journal: RestoreJournal, member_labels: Mapping[str, str], api_server_cidrs: Iterable[ApiServerSource]
 ) -> Object:
     """Return a NetworkPolicy that lets only the members and the API server connect to the members.
 
@@ -44,7 +44,7 @@ def build_temporary_network_policy(
     }
 
 
-def describe_cidrs_not_blocked(policy: Object, api_server_cidrs: t.Collection[ApiServerSource]) -> str:
+def describe_cidrs_not_blocked(policy: Object, api_server_cidrs: Collection[ApiServerSource]) -> str:
     """Return a phrase that lists the CIDRs from which clients can still connect during a restore.
 
     The restore leaves a CIDR in the NetworkPolicy if the API server might connect from that CIDR. The phrase
@@ -56,7 +56,7 @@ def describe_cidrs_not_blocked(policy: Object, api_server_cidrs: t.Collection[Ap
 
 
 def describe_other_ingress_policies(
-    policies: t.Iterable[Object], cluster_name: str, member_labels: t.Mapping[str, str]
+    policies: Iterable[Object], cluster_name: str, member_labels: Mapping[str, str]
 ) -> str:
     """Return a phrase that lists the other NetworkPolicies which let clients connect to the members.
 

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import itertools
-import typing as t
+from collections.abc import Sequence
 
 from ...backups import manifests
 from ...backups.manifests import StoredBackup
@@ -22,7 +22,7 @@ def get_cluster_uid(manifest: Manifest) -> str:
 
 
 def check_latest_is_unambiguous(
-    usable: t.Sequence[StoredBackup], own_uid: str, is_clone: bool
+    usable: Sequence[StoredBackup], own_uid: str, is_clone: bool
 ) -> list[Refused]:
     """Return an error if the newest backup may be that of a test cluster, and not of production.
 

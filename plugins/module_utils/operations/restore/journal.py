@@ -23,7 +23,7 @@ points to one of this cluster's PVCs (``is_volume_owned_by_cluster``).
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Mapping
 from dataclasses import dataclass
 
 from ...backups import catalog
@@ -162,7 +162,7 @@ class JournalSigner:
         subject = f"the restore journal in ConfigMap {get_restore_journal_config_map_name(self.name)}"
         return (catalog.build_legacy_signature_warning(subject, flaw),) if flaw else ()
 
-    def _verify_signature(self, location: str, data: t.Mapping[str, str]) -> None:
+    def _verify_signature(self, location: str, data: Mapping[str, str]) -> None:
         journal_text = data[JOURNAL_KEY]
         signature = data.get(SIGNATURE_KEY)
         if not self.signing_keys or (signature is None and journal_text == self.accepted_unsigned_text):

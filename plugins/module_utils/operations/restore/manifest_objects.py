@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import copy
 import typing as t
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from ...base.aliases import Object
@@ -148,7 +149,7 @@ def list_pod_privileges(template: Object) -> frozenset[str]:
     return frozenset(privileges)
 
 
-def _list_container_privileges(container: Object) -> t.Iterator[str]:
+def _list_container_privileges(container: Object) -> Iterator[str]:
     security_context = container.get("securityContext") or {}
     if security_context.get("privileged"):
         yield "a privileged container"
@@ -217,7 +218,7 @@ def list_container_images(statefulset: Object) -> list[str]:
 
 
 def prepare_object_to_be_recreated(
-    saved_object: Object, journal: RestoreJournal, api_server_cidrs: t.Sequence[ApiServerSource] = ()
+    saved_object: Object, journal: RestoreJournal, api_server_cidrs: Sequence[ApiServerSource] = ()
 ) -> Object:
     """Return a copy of an object from the backup manifest, ready to be created in the cluster's namespace.
 

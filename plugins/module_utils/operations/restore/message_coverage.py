@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable, Sequence
 
 from ...backups import coverage, gaps
 from ...cluster.model import Reason
@@ -13,7 +13,7 @@ from ...server.shards import Shard
 from . import verify
 
 
-def list_message_loss_warnings(manifest: Manifest, current_shards: t.Sequence[Shard] | None) -> list[Reason]:
+def list_message_loss_warnings(manifest: Manifest, current_shards: Sequence[Shard] | None) -> list[Reason]:
     """Return warnings about the broker messages that this backup cannot restore.
 
     :param current_shards: the message shards that the cluster has now; None if they are unknown. They are
@@ -30,7 +30,7 @@ def list_message_loss_warnings(manifest: Manifest, current_shards: t.Sequence[Sh
     return warnings + gaps.warn_about_uncovered_shards(summary)
 
 
-def format_plan_lines(manifest: Manifest, warnings: t.Iterable[Reason]) -> list[str]:
+def format_plan_lines(manifest: Manifest, warnings: Iterable[Reason]) -> list[str]:
     """Return restore plan lines that say which broker messages are restored and which members start first."""
     lines = []
     has_shards = manifest.has_all_volumes and manifest.can_store_messages

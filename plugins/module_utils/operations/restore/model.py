@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
 from ...base.timing import Timing
@@ -55,10 +56,10 @@ class RestoreState:
     at: float  # the Unix time of the observation
     journal: RestoreJournal | None
     sts: StatefulSetView | None = None
-    pvcs: t.Mapping[str, Pvc] = field(default_factory=dict)
-    volumes: t.Mapping[str, PersistentVolumeView] = field(default_factory=dict)
+    pvcs: Mapping[str, Pvc] = field(default_factory=dict)
+    volumes: Mapping[str, PersistentVolumeView] = field(default_factory=dict)
     pod_names: tuple[str, ...] = ()  # the StatefulSet's pods
-    pods_by_pvc: t.Mapping[str, tuple[str, ...]] = field(default_factory=dict)  # the pods that mount each PVC
+    pods_by_pvc: Mapping[str, tuple[str, ...]] = field(default_factory=dict)  # the pods that mount each PVC
     obstacles: tuple[Reason, ...] = ()  # why the PVCs could not be switched after the servers have stopped
     attached_volumes: frozenset[str] = frozenset()  # volumes that have a VolumeAttachment
     retained_volumes: frozenset[str] = frozenset()  # original volumes that are annotated as retained
@@ -70,7 +71,7 @@ class RestoreState:
     is_journal_current: bool = True
     missing_objects: tuple[str, ...] = ()  # kind/name of the objects to recreate from the backup manifest
     # raft group -> the highest log index that an original member reports
-    last_log_indexes: t.Mapping[str, int] = field(default_factory=dict)
+    last_log_indexes: Mapping[str, int] = field(default_factory=dict)
     # The checks that the restored members fail. Empty if they pass all; None if they were not checked.
     verification_failures: tuple[Reason, ...] | None = None
     history: RestoreProgressTracker = RestoreProgressTracker()
@@ -88,7 +89,7 @@ def has_running_or_desired_pods(state: RestoreState) -> bool:
 
 
 def are_pvcs_bound_to_volumes(
-    state: RestoreState, journal: RestoreJournal, volumes: t.Mapping[int, str]
+    state: RestoreState, journal: RestoreJournal, volumes: Mapping[int, str]
 ) -> bool:
     """Return whether the members' PVCs are bound to the expected volumes, and no PVC is being deleted.
 
@@ -276,7 +277,7 @@ def update_progress_tracker(
     )
 
 
-def _list_progress_indicators(state: RestoreState) -> t.Iterator[model.ProgressFact]:
+def _list_progress_indicators(state: RestoreState) -> Iterator[model.ProgressFact]:
     """Yield tuples (facts) that describe how far the restore or its rollback has got.
 
     The restore has made progress whenever a fact appears for the first time. A fact must therefore not

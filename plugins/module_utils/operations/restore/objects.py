@@ -10,7 +10,7 @@ the drill's namespace. A NetworkPolicy enforces the same isolation a second time
 from __future__ import annotations
 
 import copy
-import typing as t
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from ...backups import manifests
@@ -204,7 +204,7 @@ POD_SECURITY_LABEL_PREFIX = "pod-security.kubernetes.io/"  # namespace labels fo
 
 
 def build_scratch_namespace(
-    name: str, drill_labels: t.Mapping[str, str], cluster_namespace: Object | None = None
+    name: str, drill_labels: Mapping[str, str], cluster_namespace: Object | None = None
 ) -> Object:
     """Return the Namespace object for a restore test.
 
@@ -232,7 +232,7 @@ def build_scratch_namespace(
     return {"apiVersion": "v1", "kind": "Namespace", "metadata": metadata}
 
 
-def add_drill_labels(obj: Object, drill_labels: t.Mapping[str, str]) -> Object:
+def add_drill_labels(obj: Object, drill_labels: Mapping[str, str]) -> Object:
     """Return a copy of the object with the labels of the drill (restore test) added.
 
     For a StatefulSet, the labels are also added to the pod template.
@@ -249,7 +249,7 @@ def add_drill_labels(obj: Object, drill_labels: t.Mapping[str, str]) -> Object:
 
 
 def build_drill_network_policy(
-    namespace: str, drill_labels: t.Mapping[str, str], api_server_peers: t.Sequence[Object] = ()
+    namespace: str, drill_labels: Mapping[str, str], api_server_peers: Sequence[Object] = ()
 ) -> Object:
     """Return the NetworkPolicy that isolates the members of a test cluster.
 
@@ -266,7 +266,7 @@ def build_drill_network_policy(
 
 
 def build_drill_member_service(
-    namespace: str, name: str, ordinal: int, profile: Profile, drill_labels: t.Mapping[str, str]
+    namespace: str, name: str, ordinal: int, profile: Profile, drill_labels: Mapping[str, str]
 ) -> Object:
     """Return the Service that gives one test member a fixed address, even while its pod is not Ready."""
     pod_name = f"{name}-{ordinal}"
@@ -299,7 +299,7 @@ def list_referenced_secrets(template: Object) -> dict[str, bool]:
     return {secret["name"]: False for secret in pull_secrets} | config_secrets
 
 
-def build_drill_secret(secret: Object, namespace: str, drill_labels: t.Mapping[str, str]) -> Object:
+def build_drill_secret(secret: Object, namespace: str, drill_labels: Mapping[str, str]) -> Object:
     """Return a copy of one of the members' Secrets for the namespace of a drill (restore test)."""
     metadata = {"name": secret["metadata"]["name"], "namespace": namespace, "labels": dict(drill_labels)}
     content: Object = {key: secret[key] for key in ("type", "data") if key in secret}
@@ -318,7 +318,7 @@ def build_drill_config_maps(manifest: Manifest, namespace: str) -> list[Object]:
 
 
 def build_drill_statefulset(
-    statefulset: Object, namespace: str, replicas: int, service_ips: t.Mapping[str, str]
+    statefulset: Object, namespace: str, replicas: int, service_ips: Mapping[str, str]
 ) -> Object:
     """Return the StatefulSet that runs the test members, derived from the backup's StatefulSet.
 

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import time
-import typing as t
+from collections.abc import Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 
@@ -235,7 +235,7 @@ class RestoreObserver:
         self,
         state: RestoreState,
         journal: RestoreJournal,
-        objects_by_kind: t.Mapping[str, list[Object]],
+        objects_by_kind: Mapping[str, list[Object]],
         labelled_objects: list[Object],
     ) -> RestoreState:
         """Return a copy of the state that includes the restore's PVCs, volumes and temporary objects.
@@ -396,7 +396,7 @@ class RestoreObserver:
         )
 
     def _check_for_missing_records(
-        self, pod_names: t.Mapping[int, str], manifest: Manifest
+        self, pod_names: Mapping[int, str], manifest: Manifest
     ) -> tuple[Reason, ...]:
         """Return a failure for each member that lacks some of the records in the backup.
 
@@ -406,7 +406,7 @@ class RestoreObserver:
         observer = self.cluster_observer
         return find_missing_records(self.kube, observer.namespace, observer.profile, pod_names, manifest)
 
-    def _read_key_from_members(self, pod_names: t.Mapping[int, str], key: str) -> dict[int, str | None]:
+    def _read_key_from_members(self, pod_names: Mapping[int, str], key: str) -> dict[int, str | None]:
         """Return each member's value for the key, by ordinal. The value is None if the request failed."""
         values: dict[int, str | None] = {}
         for ordinal, pod_name in pod_names.items():
@@ -417,7 +417,7 @@ class RestoreObserver:
         return values
 
 
-def _list_temporary_objects(labelled_objects: t.Iterable[Object], journal: RestoreJournal) -> tuple[str, ...]:
+def _list_temporary_objects(labelled_objects: Iterable[Object], journal: RestoreJournal) -> tuple[str, ...]:
     """Return the Jobs and ConfigMaps that this restore created, as ``kind/name`` strings.
 
     The ConfigMap that stores the restore journal is not included.
@@ -445,7 +445,7 @@ def read_template_after_update(
     )
 
 
-def _list_helper_pods(pods: list[Object], statefulset: Object | None) -> t.Iterator[Pod]:
+def _list_helper_pods(pods: list[Object], statefulset: Object | None) -> Iterator[Pod]:
     """Yield the StatefulSet's helper pods, which can mount a volume or keep a member stopped."""
     members = views.find_owned_pods(pods, statefulset).values()
     for pod in pods:

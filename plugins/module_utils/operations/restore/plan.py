@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from ...backups.gaps import format_member_list
@@ -131,7 +132,7 @@ def check_preconditions(
 
 def _check_backup_belongs_to_cluster(
     manifest: Manifest, target: TargetClusterState, options: RestoreOptions
-) -> t.Iterator[Refused]:
+) -> Iterator[Refused]:
     """Yield an error for each mismatch between the backup and the target cluster, such as its name.
 
     The name and namespace must match, because the raft membership in the backup contains the members' DNS
@@ -163,7 +164,7 @@ def _check_backup_belongs_to_cluster(
 
 def _check_statefulset_can_be_restored(
     manifest: Manifest, target: TargetClusterState, options: RestoreOptions
-) -> t.Iterator[Refused]:
+) -> Iterator[Refused]:
     statefulset = target.statefulset
     cluster = manifest.cluster
     if statefulset is None:
@@ -211,7 +212,7 @@ def _check_statefulset_can_be_restored(
     yield from facts.check_image_can_read_data(cluster.image, image)
 
 
-def check_storage_class_and_quota(manifest: Manifest, target: TargetClusterState) -> t.Iterator[Refused]:
+def check_storage_class_and_quota(manifest: Manifest, target: TargetClusterState) -> Iterator[Refused]:
     """Yield an error if the new PVCs cannot be created from this backup."""
     statefulset = target.statefulset or manifest_objects.find_statefulset(manifest)
     if statefulset is None or not statefulset["spec"].get("volumeClaimTemplates"):
@@ -249,7 +250,7 @@ def check_storage_class_and_quota(manifest: Manifest, target: TargetClusterState
         yield Refused("quota_exceeded", message, "Raise the ResourceQuota for the duration of the restore.")
 
 
-def _check_backup_readable(target: TargetClusterState) -> t.Iterator[Refused]:
+def _check_backup_readable(target: TargetClusterState) -> Iterator[Refused]:
     if target.snapshot_problem:
         yield Refused(
             "snapshot_gone", f"Cannot use the backup's snapshot: {end_sentence(target.snapshot_problem)}"
@@ -261,7 +262,7 @@ def _check_backup_readable(target: TargetClusterState) -> t.Iterator[Refused]:
         )
 
 
-def list_lost_log_entries(manifest: Manifest, last_log_indexes: t.Mapping[str, int]) -> list[Object]:
+def list_lost_log_entries(manifest: Manifest, last_log_indexes: Mapping[str, int]) -> list[Object]:
     """Return the raft log entries that the restore would discard, as one dict for each raft group.
 
     These are the entries that the cluster has and the backup does not. Each dict has the keys ``group``,
@@ -292,7 +293,7 @@ def list_lost_log_entries(manifest: Manifest, last_log_indexes: t.Mapping[str, i
     return rows
 
 
-def format_lost_log_entries(row: t.Mapping[str, t.Any]) -> str:
+def format_lost_log_entries(row: Mapping[str, t.Any]) -> str:
     """Return a description of the log entries that one raft group loses in the restore."""
     if row["entries"] is None:
         return (
@@ -320,10 +321,10 @@ VERIFICATION_LEVEL_DESCRIPTIONS = {
 def format_restore_plan(
     manifest: Manifest,
     journal: RestoreJournal,
-    objects_to_recreate: t.Sequence[str],
-    lost_log_entries: t.Sequence[Object],
+    objects_to_recreate: Sequence[str],
+    lost_log_entries: Sequence[Object],
     resumed_stage: str,
-    message_data_lines: t.Sequence[str] = (),
+    message_data_lines: Sequence[str] = (),
 ) -> list[str]:
     """Return the lines of the restore plan that the user reviews before confirming.
 
@@ -451,7 +452,7 @@ def _describe_action(state: RestoreState, action: model.Action) -> str:
     """Return the progress line for a write action; empty if the action is not worth a line."""
     journal = state.journal
     name = journal.name if journal else ""
-    formatters: dict[type, t.Callable[[t.Any], str]] = {
+    formatters: dict[type, Callable[[t.Any], str]] = {
         model.SaveOriginalState: lambda _action: (
             "recording the cluster's current state in the restore journal, before anything is changed"
             if journal is None or journal.ended
@@ -496,7 +497,7 @@ def _describe_action(state: RestoreState, action: model.Action) -> str:
     return formatter(action) if formatter else ""
 
 
-def list_retained_volumes(journal: RestoreJournal, existing_volumes: t.Container[str]) -> list[Object]:
+def list_retained_volumes(journal: RestoreJournal, existing_volumes: Container[str]) -> list[Object]:
     """Return one dict for each original volume that still exists after the restore.
 
     Each dict includes the kubectl command that deletes the volume and its data.

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Mapping
 
 from ...cluster.model import Reason
 from ...k8s.client import Kube
@@ -18,7 +18,7 @@ def find_missing_records(
     kube: Kube,
     namespace: str,
     profile: Profile,
-    pod_names: t.Mapping[int, str],
+    pod_names: Mapping[int, str],
     manifest: Manifest,
     no_writes_since: bool = False,
 ) -> tuple[Reason, ...]:

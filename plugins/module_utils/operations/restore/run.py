@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
+from collections.abc import Container, Iterable
 from dataclasses import replace
 
 from ...backups.store import BackupStore
@@ -334,7 +335,7 @@ class Restore(LoopOperation[RestoreState]):
         """Return True, because every restore that has started writes a receipt (operation record)."""
         return True
 
-    def add_concerns(self, concerns: t.Iterable[Reason]) -> None:
+    def add_concerns(self, concerns: Iterable[Reason]) -> None:
         """Add each warning to the result, with its reason code."""
         self.result["concerns"] += _format_warnings(concerns)
 
@@ -350,7 +351,7 @@ class Restore(LoopOperation[RestoreState]):
             )
 
 
-def _build_result(plan: RestorePlan, journal: RestoreJournal, existing_volumes: t.Container[str]) -> Object:
+def _build_result(plan: RestorePlan, journal: RestoreJournal, existing_volumes: Container[str]) -> Object:
     manifest = plan.manifest
     backup: Object = {"id": journal.backup}
     lost_log_entries = list(plan.lost_log_entries)
@@ -371,7 +372,7 @@ def _build_result(plan: RestorePlan, journal: RestoreJournal, existing_volumes: 
     }
 
 
-def _format_warnings(reasons: t.Iterable[Reason]) -> list[Object]:
+def _format_warnings(reasons: Iterable[Reason]) -> list[Object]:
     return [reason.to_dict("code", "message") for reason in reasons]
 
 

@@ -7,7 +7,7 @@ A restore stops all members, so it ends the update without a health check of the
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Sequence
 
 from ...base.aliases import Object
 from ...cluster import history, names, views
@@ -33,7 +33,7 @@ def is_scaled_in_by_operation(statefulset: Object) -> bool:
 
 def choose_template(
     statefulset: Object,
-    revisions: t.Sequence[Object],
+    revisions: Sequence[Object],
     profile: Profile,
     backup_image: str,
     backup_revision: str,

@@ -12,6 +12,7 @@ import hashlib
 import json
 import re
 import typing as t
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from ...base.errors import end_sentence
@@ -40,7 +41,7 @@ class MemberIdentity(t.NamedTuple):
     address: str
 
 
-def list_files_containing_member_id(volume: Volume, candidate_paths: t.Sequence[str]) -> tuple[str, ...]:
+def list_files_containing_member_id(volume: Volume, candidate_paths: Sequence[str]) -> tuple[str, ...]:
     """Return the paths of the backed-up files that contain the member ID (identity files).
 
     :param candidate_paths: the paths at which this server version can store such files.
@@ -82,7 +83,7 @@ def _rewrite_node_id_line(text: str, source: MemberIdentity, target: MemberIdent
 
 
 def extract_files_from_job_log(
-    log: str, separator: str, volume: Volume, paths: t.Sequence[str]
+    log: str, separator: str, volume: Volume, paths: Sequence[str]
 ) -> dict[str, str] | None:
     """Split the log of a Job that printed several files, and return their contents by path.
 
@@ -100,7 +101,7 @@ def extract_files_from_job_log(
     return texts_by_path if len(texts_by_path) == len(set(paths)) else None
 
 
-def build_expected_volume(volume: Volume, rewritten_files: t.Mapping[str, str]) -> Volume:
+def build_expected_volume(volume: Volume, rewritten_files: Mapping[str, str]) -> Volume:
     """Return the description of a copy, with new sizes and hashes for the rewritten files."""
     files = (
         file
@@ -112,7 +113,7 @@ def build_expected_volume(volume: Volume, rewritten_files: t.Mapping[str, str]) 
 
 
 def build_config_map_data_for_member_id_files(
-    rewritten_files: t.Mapping[str, str], original_files: t.Mapping[str, str]
+    rewritten_files: Mapping[str, str], original_files: Mapping[str, str]
 ) -> dict[str, str]:
     """Return ConfigMap data with the files that contain the member ID, both rewritten and as backed up."""
     rewritten_data = {to_configmap_key(path): text for path, text in rewritten_files.items()}
@@ -123,7 +124,7 @@ def build_config_map_data_for_member_id_files(
 
 
 def read_original_member_id_files(
-    config_map_data: t.Mapping[str, str], volume: Volume, paths: t.Sequence[str]
+    config_map_data: Mapping[str, str], volume: Volume, paths: Sequence[str]
 ) -> dict[str, str] | None:
     """Read the backed-up versions of the files that contain the member ID from ConfigMap data.
 
@@ -145,14 +146,14 @@ def _compute_sha256(text: str) -> str:
 
 
 # Each member's value for a marker key. The value is None if the member did not answer.
-MarkerValuesByOrdinal: t.TypeAlias = "t.Mapping[int, str | None]"
+MarkerValuesByOrdinal: t.TypeAlias = "Mapping[int, str | None]"
 
 
 def check_raft_state(
     manifest: Manifest,
     observation: Observation,
     health: Health,
-    target_indexes: t.Mapping[str, int],
+    target_indexes: Mapping[str, int],
 ) -> tuple[Reason, ...]:
     """Check that the restored cluster is healthy and that its raft state matches the backup manifest.
 
@@ -187,7 +188,7 @@ def read_leader_log_indexes(observation: Observation, health: Health) -> dict[st
 
 def _check_raft_group_matches_backup(
     group: str, leader_status: RaftGroupView, expected: RaftGroup, backup_commit_index: int
-) -> t.Iterator[Reason]:
+) -> Iterator[Reason]:
     voters = [sorted(config) for config in leader_status.voters]
     if voters != expected.voters:
         message = (
@@ -211,7 +212,7 @@ def _check_raft_group_matches_backup(
 
 def _check_members_caught_up(
     group: str, observation: Observation, target_index: int | None
-) -> t.Iterator[Reason]:
+) -> Iterator[Reason]:
     for member in observation.members:
         status = (member.raft or {}).get(group)
         if status is not None and target_index is not None and (status.applied or 0) >= target_index:
@@ -252,7 +253,7 @@ CONTENT_NOT_RECORDED_MESSAGE = (
 
 def check_for_missing_records(
     manifest: Manifest,
-    records_by_ordinal: t.Mapping[int, RecordLists | str],
+    records_by_ordinal: Mapping[int, RecordLists | str],
     no_writes_since: bool,
 ) -> tuple[Reason, ...]:
     """Return a failure for each member that lacks some of the records in the backup.

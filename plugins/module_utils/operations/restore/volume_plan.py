@@ -8,7 +8,7 @@ A passed restore test therefore shows that the storage accepts the restore's req
 from __future__ import annotations
 
 import secrets
-import typing as t
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from ...backups import differences, local_snapshots
@@ -58,7 +58,7 @@ def apply_choice_of_copies(manifest: Manifest, choice: CopyChoice) -> Manifest:
 
 
 def plan_volumes(
-    ctx: ModuleContext, manifest: Manifest, statefulset: Object, ordinals: t.Sequence[int], choice: CopyChoice
+    ctx: ModuleContext, manifest: Manifest, statefulset: Object, ordinals: Sequence[int], choice: CopyChoice
 ) -> tuple[PvcSettings, JournalBroker | None]:
     """Return the journal's fields ``like`` and ``broker``. The second is None if the backup has no broker.
 
@@ -98,7 +98,7 @@ def _find_only_size(ctx: ModuleContext, volume: Volume) -> str:
     return objects.get_saved_size(volume)
 
 
-def list_warnings(manifest: Manifest, journal: RestoreJournal) -> t.Iterator[Reason]:
+def list_warnings(manifest: Manifest, journal: RestoreJournal) -> Iterator[Reason]:
     """Yield what the user must know about the planned volumes."""
     yield from differences.warn_about_difference(manifest)
     if lost := journal.like.lost_copies:

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import contextlib
 import threading
-import typing as t
+from collections.abc import Callable, Collection, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 
@@ -46,7 +46,7 @@ class VolumeRestorer:
     job_runner: JobRunner  # for a restore, it adopts the Jobs that a killed run left running
     planned_manifest: Manifest | None  # None for a rollback, which only uses the runner and the log
     profile: Profile
-    log: t.Callable[[str], None]
+    log: Callable[[str], None]
     _identity_file_cache: dict[str, str] = field(default_factory=dict)
     _cache_lock: threading.Lock = field(default_factory=threading.Lock)
 
@@ -60,9 +60,9 @@ class VolumeRestorer:
     def restore_volumes(
         self,
         journal: RestoreJournal,
-        ordinals: t.Sequence[int],
-        affinities: t.Mapping[int, Object],
-        on_restored: t.Callable[[int, str], None],
+        ordinals: Sequence[int],
+        affinities: Mapping[int, Object],
+        on_restored: Callable[[int, str], None],
     ) -> None:
         """Restore one volume for each ordinal, several at a time.
 
@@ -114,7 +114,7 @@ class VolumeRestorer:
         ordinal: int,
         snapshot_name: str,
         affinity: Object | None,
-        on_restored: t.Callable[[int, str], None],
+        on_restored: Callable[[int, str], None],
     ) -> None:
         pvc_name = journal.staging_pvc_name(ordinal)
         volume = self.manifest.find_volume_for_member(ordinal)
@@ -214,9 +214,9 @@ class VolumeRestorer:
     def _check_files_match_manifest(
         self,
         volume: Volume,
-        files: t.Sequence[HashedFile],
+        files: Sequence[HashedFile],
         pvc_name: str,
-        ignored_paths: t.Collection[str] = (),
+        ignored_paths: Collection[str] = (),
     ) -> None:
         expected_files = [file for file in volume.files if file.path not in ignored_paths]
         actual_files = [file for file in files if file.path not in ignored_paths]
@@ -282,7 +282,7 @@ class VolumeRestorer:
         return rewritten_files
 
     def _replace_member_id_in_files(
-        self, ordinal: int, pvc_name: str, original_files: t.Mapping[str, str]
+        self, ordinal: int, pvc_name: str, original_files: Mapping[str, str]
     ) -> dict[str, str]:
         """Replace the member ID in the backed-up files with this member's ID. Return the contents by path.
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterator
 from dataclasses import replace
 
 from ...cluster import content, history, members, names, pvc_findings
@@ -61,7 +61,7 @@ def _has_desired_members(state: StepState, options: ScaleOptions) -> bool:
     return state.sts.replicas == options.replicas and not list_absent_voters(state, options)
 
 
-def check_preconditions(state: StepState, options: ScaleOptions) -> t.Iterator[Reason]:
+def check_preconditions(state: StepState, options: ScaleOptions) -> Iterator[Reason]:
     """Yield the reasons why scaling cannot start or continue.
 
     Health is checked only before scaling starts. Afterwards a member may be joining or leaving, and the
@@ -104,7 +104,7 @@ def check_preconditions(state: StepState, options: ScaleOptions) -> t.Iterator[R
         )
 
 
-def _check_statefulset_scalable(state: StepState, options: ScaleOptions) -> t.Iterator[Reason]:
+def _check_statefulset_scalable(state: StepState, options: ScaleOptions) -> Iterator[Reason]:
     yield from (Reason(error.reason, str(error)) for error in check_no_update_in_progress(state.observation))
     if history.has_unfinished_rollout(state.statefulset):
         yield Reason(

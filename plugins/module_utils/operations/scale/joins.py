@@ -12,6 +12,7 @@ A member that has left must never vote again with its old volume. Three rules en
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from ...base.aliases import Object
@@ -68,7 +69,7 @@ def build_scaling_annotation_patch(
     state: StepState,
     record: ScalingRecord,
     description: str,
-    extra_annotations: t.Mapping[str, str] | None = None,
+    extra_annotations: Mapping[str, str] | None = None,
 ) -> Patch:
     """Return the Patch that stores the progress of scaling in an annotation on the StatefulSet.
 
@@ -92,7 +93,7 @@ def is_voter(state: StepState, ordinal: int) -> bool:
     return state.profile.member_id(ordinal) in _get_voter_ids(state)
 
 
-def check_no_leftover_pvc(state: StepState, ordinal: int) -> t.Iterator[Reason]:
+def check_no_leftover_pvc(state: StepState, ordinal: int) -> Iterator[Reason]:
     """Yield a reason if a new member's PVC already exists, because its contents are unknown."""
     if state.find_pvc(ordinal) and not is_voter(state, ordinal):
         message = (
@@ -103,8 +104,8 @@ def check_no_leftover_pvc(state: StepState, ordinal: int) -> t.Iterator[Reason]:
 
 
 def check_one_staying_member_leads_all_groups(
-    state: StepState, leaving_ordinals: t.Container[int] = ()
-) -> t.Iterator[Reason]:
+    state: StepState, leaving_ordinals: Container[int] = ()
+) -> Iterator[Reason]:
     """Yield a reason unless one member leads all raft groups and that member stays in the cluster.
 
     A request to add or remove a member is sent to one leader, which must be able to apply it to every raft

@@ -10,7 +10,7 @@ labelled with the new revision.
 from __future__ import annotations
 
 import copy
-import typing as t
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from ...base.aliases import Object
@@ -26,7 +26,7 @@ from ...render.settings import ClusterSpec
 class ApplyPeerConfig(Patch):
     """The action that applies these ConfigMaps and then patches the pod template to mount one of them."""
 
-    config_maps: t.Sequence[Object]
+    config_maps: Sequence[Object]
 
 
 def get_mounted_config_map(state: StepState) -> Object | None:

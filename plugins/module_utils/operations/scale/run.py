@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import contextlib
-import typing as t
+from collections.abc import Iterator
 from dataclasses import replace
 
 from ...base.aliases import Object
@@ -186,7 +186,7 @@ class ScaleOperation(StepwiseOperation):
         """Create the Services that new members need."""
         self._address_repair.apply(state.statefulset, self.ctx.log)
 
-    def read_extra_kubernetes_objects(self, state: StepState) -> t.Iterator[Object | None]:
+    def read_extra_kubernetes_objects(self, state: StepState) -> Iterator[Object | None]:
         """Read the server's ConfigMap, and the PersistentVolumes of the member that is joining or leaving."""
         kube = self.ctx.kube
         if state.sts.config_map:
@@ -225,7 +225,7 @@ class ScaleOperation(StepwiseOperation):
         errors = locations.check_folders_are_free(volumes, self.ctx.namespace, pvc_names, None)
         return list(map(Reason.from_error, errors))
 
-    def _check_config_ownership(self, state: StepState) -> t.Iterator[Reason]:
+    def _check_config_ownership(self, state: StepState) -> Iterator[Reason]:
         """Dry-run the new list of members, and yield a reason if another field manager owns that setting."""
         update = peers.plan_peer_list_update(state, self.scale_options.replicas)
         if update is None or not decide.build_plan(state, self.scale_options):
@@ -244,7 +244,7 @@ class ScaleOperation(StepwiseOperation):
             )
             yield Reason(conflict.reason, message, hint=hint)
 
-    def _check_admission_and_quota(self, statefulset: Object, new_member_count: int) -> t.Iterator[Reason]:
+    def _check_admission_and_quota(self, statefulset: Object, new_member_count: int) -> Iterator[Reason]:
         kube = self.ctx.kube
         if admission_error := admission_checks.dry_run_pod(kube, statefulset).error:
             yield Reason("pod_cannot_be_created", admission_error)

@@ -8,7 +8,7 @@ RBAC cannot limit a permission on PersistentVolumes or VolumeSnapshotContents to
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable, Sequence
 
 from ...base.aliases import Object
 from ...k8s.rbac.table import SNAPSHOTS
@@ -44,7 +44,7 @@ def build_probe(namespace: str, cluster_name: str) -> Object:
 
 
 def build_schedule_specs(
-    namespace: str, cluster_name: str, accounts: t.Iterable[str], namespaces: t.Sequence[str]
+    namespace: str, cluster_name: str, accounts: Iterable[str], namespaces: Sequence[str]
 ) -> dict[str, Object]:
     """Return the specs of the scheduled Jobs' policy and binding, by kind.
 
@@ -68,7 +68,7 @@ def build_schedule_specs(
     )
 
 
-def build_operator_specs(name: str, users: t.Sequence[str], namespaces: t.Sequence[str]) -> dict[str, Object]:
+def build_operator_specs(name: str, users: Sequence[str], namespaces: Sequence[str]) -> dict[str, Object]:
     """Return the specs of a policy and binding that limit all writes of accounts that run the playbooks."""
     return _build_specs(
         name,
@@ -92,7 +92,7 @@ def _build_specs(
     name: str,
     rules: list[Object],
     condition: str,
-    namespaces: t.Sequence[str],
+    namespaces: Sequence[str],
     is_each_allowed: str,
     extra_validation: Object,
 ) -> dict[str, Object]:

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterator
 
 from ...backups import key_files
 from ...backups.catalog import warn_about_unused_repository
@@ -72,7 +72,7 @@ def _check_snapshot_class(ctx: ModuleContext, requested: str) -> None:
         VolumeSnapshotClient(ctx.kube, ctx.namespace, Waiter(0)).choose_snapshot_class(driver, requested)
 
 
-def _check_repository(ctx: ModuleContext, mover: DataMoverConfig) -> t.Iterator[Reason]:
+def _check_repository(ctx: ModuleContext, mover: DataMoverConfig) -> Iterator[Reason]:
     try:
         check_repository_access(ctx.kube, mover)
     except Refused as error:

@@ -7,6 +7,7 @@ from __future__ import annotations
 import base64
 import hashlib
 import typing as t
+from collections.abc import Mapping
 
 from ...base.aliases import Object
 
@@ -20,7 +21,7 @@ class CollectionParts(t.NamedTuple):
     """The ConfigMaps of one archive. A ConfigMap's name has the archive's hash, so it never changes."""
 
     sha256: str
-    data_by_configmap: t.Mapping[str, t.Mapping[str, str]]  # the field ``binaryData``
+    data_by_configmap: Mapping[str, Mapping[str, str]]  # the field ``binaryData``
 
     def build_volume(self) -> Object:
         """Return the volume with all parts, whose file names sort in the order of the parts."""

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import typing as t
+from collections.abc import Mapping
 
 from ...base.aliases import Options
 from .collection_parts import MOUNT_PATH
@@ -66,7 +67,7 @@ def build_command(playbook: str, variables: Options, archive_sha256: str) -> lis
 
 def _mark_unsafe(value: t.Any) -> t.Any:
     """Return the value with every string that looks like a template marked as plain text for Ansible."""
-    if isinstance(value, t.Mapping):
+    if isinstance(value, Mapping):
         return {key: _mark_unsafe(item) for key, item in value.items()}
     if isinstance(value, list):
         return [_mark_unsafe(item) for item in value]

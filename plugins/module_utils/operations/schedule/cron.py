@@ -11,8 +11,8 @@ from __future__ import annotations
 import datetime
 import itertools
 import re
-import typing as t
 import zoneinfo
+from collections.abc import Iterator
 
 from ...base.untrusted import parse_non_negative_int
 
@@ -65,7 +65,7 @@ def find_oversized_step(expression: str) -> str:
     return ""
 
 
-def _iterate_run_times(expression: str, zone: datetime.tzinfo, after: float) -> t.Iterator[datetime.datetime]:
+def _iterate_run_times(expression: str, zone: datetime.tzinfo, after: float) -> Iterator[datetime.datetime]:
     if seconds := _parse_interval_seconds(expression):
         yield from (datetime.datetime.fromtimestamp(after + n * seconds, zone) for n in itertools.count(1))
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ...base.aliases import Object, Options
@@ -52,21 +53,21 @@ class ScheduleSpec:
 
     namespace: str
     name: str
-    schedules: t.Mapping[str, str]  # playbook -> cron expression
+    schedules: Mapping[str, str]  # playbook -> cron expression
     collection: CollectionParts
     image: str = DEFAULT_IMAGE
     time_zone: str = "Etc/UTC"
-    variables: t.Mapping[str, Options] = field(default_factory=dict)  # for each playbook
+    variables: Mapping[str, Options] = field(default_factory=dict)  # for each playbook
     pushgateway_image: str = DEFAULT_PUSHGATEWAY_IMAGE
-    scrapers: t.Sequence[Object] | None = ()  # NetworkPolicy peers; None creates no NetworkPolicy
-    pod_secrets: t.Sequence[str] = ()  # the Secrets that a drill copies for its test members
+    scrapers: Sequence[Object] | None = ()  # NetworkPolicy peers; None creates no NetworkPolicy
+    pod_secrets: Sequence[str] = ()  # the Secrets that a drill copies for its test members
     tls_secret: str = (
         ""  # the managed broker's, which backups store and ``status`` compares with the served one
     )
     user_id: int = DEFAULT_RUN_AS_USER
     namespace_uid: str = ""
     # Adds the user's and the members' labels and scheduling settings to a Job.
-    add_defaults: t.Callable[[Object], Object] = lambda job: job
+    add_defaults: Callable[[Object], Object] = lambda job: job
 
 
 def build_objects(spec: ScheduleSpec) -> list[Object]:
@@ -120,7 +121,7 @@ def _build_account_name(spec: ScheduleSpec, playbook: str) -> str:
     return f"{spec.name}-schedule-{playbook}"
 
 
-def needs_admission_policy(schedules: t.Mapping[str, str]) -> bool:
+def needs_admission_policy(schedules: Mapping[str, str]) -> bool:
     """Return whether a scheduled Job writes to cluster-scoped objects."""
     return any(playbook in schedules for playbook in WRITING_PLAYBOOKS)
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 import os
 import pathlib
 import typing as t
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from ...backups.methods import DEFAULT_METHOD
@@ -135,7 +136,7 @@ class Schedule(Operation):
         return self.result
 
 
-def _apply_policy_first(ctx: ModuleContext, objects: t.Sequence[Object], needs_policy: bool) -> None:
+def _apply_policy_first(ctx: ModuleContext, objects: Sequence[Object], needs_policy: bool) -> None:
     """Apply the objects, but grant no permission before the admission policy is in force."""
     others = [obj for obj in objects if obj["kind"] not in admission.KINDS]
     for obj in objects:
@@ -148,7 +149,7 @@ def _apply_policy_first(ctx: ModuleContext, objects: t.Sequence[Object], needs_p
 
 
 def _build_spec(
-    ctx: ModuleContext, schedules: t.Mapping[str, str], warnings: list[Reason]
+    ctx: ModuleContext, schedules: Mapping[str, str], warnings: list[Reason]
 ) -> render.ScheduleSpec:
     """Validate the options, and return them together with what the Jobs inherit from the cluster.
 
@@ -273,7 +274,7 @@ def _find_existing_objects(ctx: ModuleContext) -> dict[ObjectKey, Object]:
 
 
 def _find_damaged_configmaps(
-    ctx: ModuleContext, desired: t.Sequence[Object], existing: t.Mapping[ObjectKey, Object]
+    ctx: ModuleContext, desired: Sequence[Object], existing: Mapping[ObjectKey, Object]
 ) -> dict[ObjectKey, Object]:
     """Return the stored ConfigMaps that have the name of a part of the collection, but another content."""
     damaged = {}
@@ -287,7 +288,7 @@ def _find_damaged_configmaps(
     return damaged
 
 
-def _plan_change(kube: Kube, obj: Object, existing: t.Mapping[ObjectKey, Object]) -> Object | None:
+def _plan_change(kube: Kube, obj: Object, existing: Mapping[ObjectKey, Object]) -> Object | None:
     """Apply the object as a dry run, and return the result; None if a real apply would change nothing.
 
     :raises PcError: the API server rejects the object, or an unrelated object has its name.
@@ -338,7 +339,7 @@ def _build_diff(current: Object | None, planned: Object) -> dict[str, str]:
     return build_diff(before if current else None, after)
 
 
-def _find_blocked_jobs(ctx: ModuleContext, changed_objects: t.Sequence[Object]) -> list[Object]:
+def _find_blocked_jobs(ctx: ModuleContext, changed_objects: Sequence[Object]) -> list[Object]:
     """Return the unfinished Jobs of changed CronJobs that have not started a container.
 
     Such a Job, for example with a misspelled image, would block the corrected CronJob until its deadline.
@@ -358,7 +359,7 @@ def _find_blocked_jobs(ctx: ModuleContext, changed_objects: t.Sequence[Object]) 
 
 
 def _build_result(
-    ctx: ModuleContext, cronjobs: t.Sequence[Object], applied: t.Sequence[Object], deleted: t.Sequence[Object]
+    ctx: ModuleContext, cronjobs: Sequence[Object], applied: Sequence[Object], deleted: Sequence[Object]
 ) -> dict[str, t.Any]:
     entries = [
         {

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
@@ -44,7 +45,7 @@ def check_agents(kube: Kube, statefulset: Object, broker_pod: Object | None) -> 
 
 
 def find_outdated_agents(
-    statefulset: Object, member_pods: t.Sequence[Object], broker_pod: Object | None
+    statefulset: Object, member_pods: Sequence[Object], broker_pod: Object | None
 ) -> list[Reason]:
     """Return a warning for the members and one for the broker, if they run an earlier release's agent."""
     warnings = []

@@ -9,6 +9,7 @@ import re
 import resource
 import time
 import typing as t
+from collections.abc import Callable, Sequence
 from concurrent import futures
 
 from ...base.aliases import Object, Options
@@ -79,7 +80,7 @@ def check_fleet(ctx: ModuleContext) -> Object:
     return result
 
 
-def _publish(entries: t.Sequence[Object], dest: str) -> str:
+def _publish(entries: Sequence[Object], dest: str) -> str:
     """Publish the metrics of all clusters, and return where they are."""
     clusters = [
         (
@@ -119,7 +120,7 @@ def _raise_open_file_limit() -> None:
             resource.setrlimit(resource.RLIMIT_NOFILE, (limit, hard))
 
 
-def map_while_idle(check: t.Callable[[Object], Object], clusters: t.Sequence[Object]) -> list[Object]:
+def map_while_idle(check: Callable[[Object], Object], clusters: Sequence[Object]) -> list[Object]:
     """Return ``check`` of each cluster, with as many checks at once as the processor can serve."""
     started = []
     running: set[futures.Future[Object]] = set()

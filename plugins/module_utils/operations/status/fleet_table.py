@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable, Sequence
 
 from ...base.aliases import Object
 from ...cluster.report import align_columns, format_duration_in_one_unit
@@ -50,19 +50,19 @@ def _choose_state(health: Object) -> str:
     return "unhealthy" if health["writes_possible"] else "down"
 
 
-def sort_worst_first(entries: t.Iterable[Object]) -> list[Object]:
+def sort_worst_first(entries: Iterable[Object]) -> list[Object]:
     """Return the entries ordered by state, and then by host."""
     return sorted(entries, key=lambda entry: (STATES.index(entry["state"]), entry["host"]))
 
 
-def format_summary(entries: t.Sequence[Object]) -> str:
+def format_summary(entries: Sequence[Object]) -> str:
     """Return a line such as ``3 clusters: 1 down, 2 healthy``."""
     states = [entry["state"] for entry in entries]
     counts = ", ".join(f"{states.count(state)} {state}" for state in STATES if state in states)
     return f"{len(entries)} {'cluster' if len(entries) == 1 else 'clusters'}: {counts}"
 
 
-def build_screen(entries: t.Sequence[Object], now: float) -> list[dict[str, str]]:
+def build_screen(entries: Sequence[Object], now: float) -> list[dict[str, str]]:
     """Return the table's lines, each with the style in which to print it."""
     lines = align_columns([HEADING, *(_build_row(entry, now) for entry in entries)])
     styles = ["note", *(SCREEN_STYLE_BY_STATE.get(entry["state"], "bad") for entry in entries)]

@@ -7,6 +7,7 @@ from __future__ import annotations
 import base64
 import contextlib
 import typing as t
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from ...base.aliases import Object
@@ -107,7 +108,7 @@ class ListenerCheck:
         raise Refused("unknown_fact", f"Pod {self._pod} is not registered with the members.")
 
     @contextlib.contextmanager
-    def _record_failure(self, listener: Listener) -> t.Iterator[None]:
+    def _record_failure(self, listener: Listener) -> Iterator[None]:
         try:
             yield
         except (ProbeUnusable, ProbeDisconnected, PcError) as error:

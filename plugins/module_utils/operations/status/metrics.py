@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable, Iterator, Mapping
 
 from ...base.aliases import Object
 
@@ -55,11 +56,11 @@ DESCRIPTIONS = {
     "credentials_expiry_timestamp_seconds": "When the Kubernetes credentials that a playbook used expire.",
 }
 
-Labels = t.Mapping[str, str]
+Labels = Mapping[str, str]
 Sample: t.TypeAlias = "tuple[str, Labels, float | None]"
 
 
-def render_metrics(clusters: t.Iterable[tuple[Labels, Object]], now: float) -> str:
+def render_metrics(clusters: Iterable[tuple[Labels, Object]], now: float) -> str:
     """Return the metrics of one or more clusters.
 
     :param clusters: each cluster's labels and its ``pc_health`` result. For a check that failed without a
@@ -84,7 +85,7 @@ def _format_labels(labels: Labels) -> str:
     return ",".join(f'{name}="{str(value).translate(escapes)}"' for name, value in labels.items())
 
 
-def _list_samples(result: Object, name: str, now: float) -> t.Iterator[Sample]:
+def _list_samples(result: Object, name: str, now: float) -> Iterator[Sample]:
     problems = result.get("reasons")
     if problems is None:
         problems = [{"code": result.get("reason") or "failed"}]
@@ -104,7 +105,7 @@ def _list_samples(result: Object, name: str, now: float) -> t.Iterator[Sample]:
         yield from _list_protection_samples(result.get("protection") or {}, result.get("operations") or {})
 
 
-def _list_raft_samples(result: Object) -> t.Iterator[Sample]:
+def _list_raft_samples(result: Object) -> Iterator[Sample]:
     yield "writes_possible", {}, result["writes_possible"]
     yield "messages_flow", {}, result.get("messages_flow")
     yield "broker_failed_writes", {}, result.get("broker_failed_writes")
@@ -122,7 +123,7 @@ def _list_raft_samples(result: Object) -> t.Iterator[Sample]:
             yield "raft_lag_entries", member_labels, member["lags"].get(group["name"])
 
 
-def _list_broker_samples(result: Object) -> t.Iterator[Sample]:
+def _list_broker_samples(result: Object) -> Iterator[Sample]:
     for name, is_serving in (result.get("broker_listeners") or {}).items():
         yield "broker_listener_up", {"listener": name}, is_serving
     if certificate := result.get("broker_certificate"):
@@ -133,7 +134,7 @@ def _list_broker_samples(result: Object) -> t.Iterator[Sample]:
         yield f"broker_{name}", {}, value
 
 
-def _list_member_samples(result: Object) -> t.Iterator[Sample]:
+def _list_member_samples(result: Object) -> Iterator[Sample]:
     single_copies = result["single_copy_topics"]
     topic_counts = {entry["member"]: entry["count"] for entry in single_copies or ()}
     for member in result["members"]:
@@ -147,7 +148,7 @@ def _list_member_samples(result: Object) -> t.Iterator[Sample]:
         yield "volume_capacity_bytes", labels, disk.get("capacity_bytes")
 
 
-def _list_protection_samples(protection: Object, operations: Object) -> t.Iterator[Sample]:
+def _list_protection_samples(protection: Object, operations: Object) -> Iterator[Sample]:
     yield "backup_timestamp_seconds", {}, protection.get("backup_time")
     if protection.get("backup_id"):
         yield "backup_complete", {}, protection["backup_complete"]

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import time
 import typing as t
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 
 from ...base.aliases import Object
@@ -77,7 +78,7 @@ def check_mqtt_service(
     observation: Observation,
     statefulset: Object,
     broker: Broker | None,
-    shards: t.Sequence[Shard] | None,
+    shards: Sequence[Shard] | None,
 ) -> MqttStatus:
     """Return the findings. This sends messages only with the option ``probe``, and never in check mode.
 
@@ -113,7 +114,7 @@ def _check_through_members(
     observation: Observation,
     members: Members,
     broker: Broker | None,
-    shards: t.Sequence[Shard] | None,
+    shards: Sequence[Shard] | None,
 ) -> MqttStatus:
     """Return the findings that need the members' records. If no member answers, the health checks say why."""
     mqtt, warnings = members.mqtt, list[Reason]()
@@ -146,7 +147,7 @@ def _check_through_members(
 
 
 def _check_broker_settings(
-    ctx: ModuleContext, members: Members, broker: Broker, shards: t.Sequence[Shard]
+    ctx: ModuleContext, members: Members, broker: Broker, shards: Sequence[Shard]
 ) -> list[Reason]:
     config = read_broker_config(ctx, broker.name)
     return [

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-import typing as t
+from collections.abc import Iterator, Mapping, Sequence
 
 from ...base.aliases import Object
 from ...base.untrusted import try_parse_record
@@ -34,8 +34,8 @@ _RECEIPT_ID_SUFFIX = re.compile(r"-[0-9a-f]{6}$")
 def summarize_operations(
     observation: Observation,
     health: Health,
-    leases: t.Mapping[str, Object] | None,
-    receipts: t.Sequence[StoredReceipt],
+    leases: Mapping[str, Object] | None,
+    receipts: Sequence[StoredReceipt],
     name: str,
     now: float,
 ) -> Object:
@@ -120,7 +120,7 @@ def _summarize_receipt(receipt: StoredReceipt) -> Object | None:
     return _build_run(operation, receipt.state, receipt.reason, ended)
 
 
-def _list_runs_on_lease(lease: Object, now: float) -> t.Iterator[Object]:
+def _list_runs_on_lease(lease: Object, now: float) -> Iterator[Object]:
     """Yield the results that a Lease records, and the run that was killed while it held the Lease."""
     annotations = get_annotations(lease)
     for operation in RECORDED_OPERATIONS:

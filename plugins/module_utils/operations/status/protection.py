@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Sequence
 
 from ...backups import catalog, lineage
 from ...backups.catalog import warn_about_unused_repository
@@ -29,7 +30,7 @@ class LastSuccesses(t.NamedTuple):
     restore_test_time: int
 
 
-def find_last_successes(backups: t.Sequence[StoredBackup], keys: SigningKeys | None) -> LastSuccesses:
+def find_last_successes(backups: Sequence[StoredBackup], keys: SigningKeys | None) -> LastSuccesses:
     """Return the newest usable backup and restore test. Without keys, signatures are not checked.
 
     ``status`` needs no key, because an account that only observes should not be able to sign backups.
@@ -41,7 +42,7 @@ def find_last_successes(backups: t.Sequence[StoredBackup], keys: SigningKeys | N
 
 
 def summarize_protection(
-    backups: t.Sequence[StoredBackup] | Reason,
+    backups: Sequence[StoredBackup] | Reason,
     keys: SigningKeys | None,
     observation: Observation,
     health: Health,
@@ -70,7 +71,7 @@ def summarize_protection(
 
 
 def check_destination(
-    backups: t.Sequence[StoredBackup], keys: SigningKeys | None, is_set: bool
+    backups: Sequence[StoredBackup], keys: SigningKeys | None, is_set: bool
 ) -> list[Reason]:
     """Return warnings if a repository is ignored, or if the only backups are lost with a node.
 
@@ -122,7 +123,7 @@ def _count_unprotected_entries(
 
 
 def list_protection_warnings(
-    protection: Object, last_runs: t.Sequence[Object], max_backup_hours: int, max_drill_days: int, now: float
+    protection: Object, last_runs: Sequence[Object], max_backup_hours: int, max_drill_days: int, now: float
 ) -> list[Reason]:
     """Return warnings about an old backup or restore test, and about a failed last run. 0 means no limit."""
     warnings = []
@@ -159,7 +160,7 @@ def list_protection_warnings(
     return warnings
 
 
-def format_protection_lines(protection: Object, last_runs: t.Sequence[Object], now: float) -> list[str]:
+def format_protection_lines(protection: Object, last_runs: Sequence[Object], now: float) -> list[str]:
     """Return the lines of the status screen about the last backup and the last restore test."""
     if protection["unknown_because"]:
         return [f"backup and restore test: unknown. {protection['unknown_because']}"]

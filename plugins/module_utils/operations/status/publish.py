@@ -7,10 +7,10 @@ from __future__ import annotations
 import base64
 import http.client
 import os
-import typing as t
 import urllib.error
 import urllib.parse
 import urllib.request
+from collections.abc import Mapping
 
 from ...base import local_files
 from ...base.errors import BadInput, Refused
@@ -20,7 +20,7 @@ JOB = "placement-center"
 PUSH_TIMEOUT_SECONDS = 10
 
 
-def publish_metrics(dest: str, text: str, grouping_labels: t.Mapping[str, str]) -> str:
+def publish_metrics(dest: str, text: str, grouping_labels: Mapping[str, str]) -> str:
     """Publish the metrics, and return the file's path or the URL without its credentials.
 
     :param dest: a file, a folder, or a Pushgateway's URL. An empty string selects the user's state directory.
@@ -48,7 +48,7 @@ def _format_group_label(name: str, value: str) -> str:
     return f"/{name}/{urllib.parse.quote(value, safe='')}"
 
 
-def _push(parts: urllib.parse.SplitResult, text: str, grouping_labels: t.Mapping[str, str]) -> str:
+def _push(parts: urllib.parse.SplitResult, text: str, grouping_labels: Mapping[str, str]) -> str:
     base = (
         f"{parts.scheme}://{parts.netloc.rpartition('@')[2]}{parts.path.rstrip('/').removesuffix('/metrics')}"
     )

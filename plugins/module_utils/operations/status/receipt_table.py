@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Sequence
 
 from ...base.aliases import Object
 from ...cluster.report import align_columns
@@ -30,7 +30,7 @@ def summarize_receipt(receipt: StoredReceipt) -> Object:
     }
 
 
-def format_table(operations: t.Sequence[Object]) -> list[str]:
+def format_table(operations: Sequence[Object]) -> list[str]:
     """Return the lines of the table of operations; empty if there are none."""
     rows = [
         (

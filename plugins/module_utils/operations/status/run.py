@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import time
 import typing as t
+from collections.abc import Sequence
 from dataclasses import replace
 
 from ...base.errors import BadInput, PcError, Refused
@@ -119,7 +120,7 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         profile_of=ctx.choose_server_profile,
     )
     progress, resource_version, has_logged_wait = ctx.progress, "", False
-    problems: t.Sequence[Reason] = ()
+    problems: Sequence[Reason] = ()
     is_assumed_stable = params["assume_stable"]
 
     def observe() -> ObservedHealth:
@@ -176,7 +177,7 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
     return _explain_and_report(ctx, observer, wait_result)
 
 
-def _describe_stability_wait(seconds: int, problems: t.Sequence[Reason]) -> str:
+def _describe_stability_wait(seconds: int, problems: Sequence[Reason]) -> str:
     text = f"waiting until the cluster has stayed healthy for {seconds} s"
     return f"{text}; it is not healthy now: {problems[0].code}: {problems[0].message}" if problems else text
 
@@ -280,7 +281,7 @@ def _is_api_unusable(observation: Observation) -> bool:
 
 def _report_unreplicated_topics(
     observer: Observer, observation: Observation
-) -> tuple[t.Sequence[Shard] | None, list[dict[str, t.Any]] | None, list[Reason]]:
+) -> tuple[Sequence[Shard] | None, list[dict[str, t.Any]] | None, list[Reason]]:
     """Find the members that have the only copy of a message shard.
 
     Return all shards, one result entry per such member, and the warnings to show. The shards and the entries

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import json
 import re
-import typing as t
+from collections.abc import Sequence
 
 from ...base.aliases import Object
 from ...base.errors import PcError, end_sentence
@@ -44,7 +44,7 @@ def check_scheduled_jobs(kube: Kube, namespace: str, name: str) -> list[Reason]:
     return find_failed_schedules(cronjobs, jobs, pods, events) + stopped + find_outdated_schedules(cronjobs)
 
 
-def find_outdated_schedules(cronjobs: t.Sequence[Object]) -> list[Reason]:
+def find_outdated_schedules(cronjobs: Sequence[Object]) -> list[Reason]:
     """Return a warning for each CronJob whose Jobs run an older release of the collection than this one."""
     warnings = []
     for metadata in (cronjob["metadata"] for cronjob in cronjobs):
@@ -99,10 +99,10 @@ def check_schedule_runs(cronjob: Object, now: float) -> list[Reason]:
 
 
 def find_failed_schedules(
-    cronjobs: t.Sequence[Object],
-    jobs: t.Sequence[Object],
-    pods: t.Sequence[Object],
-    events: t.Sequence[Object],
+    cronjobs: Sequence[Object],
+    jobs: Sequence[Object],
+    pods: Sequence[Object],
+    events: Sequence[Object],
 ) -> list[Reason]:
     """Return a warning for each CronJob whose newest Job cannot start or whose last finished Job failed."""
     warnings = []
@@ -118,7 +118,7 @@ def find_failed_schedules(
 
 
 def _describe_problem(
-    cronjob: Object, newest_first: t.Sequence[Object], pods: t.Sequence[Object], events: t.Sequence[Object]
+    cronjob: Object, newest_first: Sequence[Object], pods: Sequence[Object], events: Sequence[Object]
 ) -> str:
     """Return what is wrong with a schedule, or an empty string."""
     last_created = newest_first[0]["metadata"]["creationTimestamp"] if newest_first else ""
@@ -146,7 +146,7 @@ def _explain_start_failure(pod: Object) -> str:
     return message if code else ""
 
 
-def _explain_failure(job: Object, pod: Object | None, events: t.Sequence[Object]) -> str:
+def _explain_failure(job: Object, pod: Object | None, events: Sequence[Object]) -> str:
     conditions = job["status"]["conditions"]
     if any(condition.get("reason") == "DeadlineExceeded" for condition in conditions):
         # Kubernetes deletes the pod at the deadline, so only Events can show why the pod did not start.
@@ -170,7 +170,7 @@ def _explain_failure(job: Object, pod: Object | None, events: t.Sequence[Object]
     )
 
 
-def _find_creation_error(owner: Object, events: t.Sequence[Object], after: str = "") -> str:
+def _find_creation_error(owner: Object, events: Sequence[Object], after: str = "") -> str:
     """Return why a CronJob or Job could not create its Job or pod, or an empty string."""
     failures = [
         event

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import contextlib
-import typing as t
+from collections.abc import Mapping
 from dataclasses import dataclass
 
 from ...base.aliases import Object
@@ -115,7 +115,7 @@ class UpdateExecutor:
         self.ctx.kube.merge_patch("StatefulSet", self.ctx.namespace, self.ctx.name, patch)
 
 
-def is_final_state_recorded(annotations: t.Mapping[str, str], action: Action) -> bool:
+def is_final_state_recorded(annotations: Mapping[str, str], action: Action) -> bool:
     """Return whether the StatefulSet's annotations already show an update that ended with this action."""
     state, reason_code = get_final_state_and_reason(action)
     if state == "done" and STATE_ANNOTATION not in annotations:  # no update has ever started

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import math
-import typing as t
+from collections.abc import Sequence
 from dataclasses import replace
 
 from ...base.reasons import get_rule
@@ -125,7 +125,7 @@ def _is_restarting(member: Member, sts: StatefulSetView, stability: Stability) -
 
 
 def choose_next_member_to_update(
-    health: Health, sts: StatefulSetView, outdated: t.Sequence[Member], leader_last: bool, is_rollback: bool
+    health: Health, sts: StatefulSetView, outdated: Sequence[Member], leader_last: bool, is_rollback: bool
 ) -> Member:
     """Return the outdated member whose pod is replaced next.
 

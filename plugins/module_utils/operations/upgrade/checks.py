@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable, Iterator
 
 from ...base.aliases import Object
 from ...base.errors import Refused
@@ -15,7 +15,7 @@ from ...cluster.volumes.data_annotations import is_bootstrap_incomplete
 from . import candidates, repair
 
 
-def check_external_template_change(observation: Observation, namespace: str) -> t.Iterator[Refused]:
+def check_external_template_change(observation: Observation, namespace: str) -> Iterator[Refused]:
     """Yield an error if another tool changed the pod template and only some pods run the new template."""
     sts = observation.sts
     if sts is None:
@@ -51,7 +51,7 @@ def must_repair_first(observation: Observation, health: Health) -> bool:
 
 def check_update_can_start(
     observation: Observation, health: Health, statefulset: Object, image: str
-) -> t.Iterator[Refused]:
+) -> Iterator[Refused]:
     """Yield an error if the cluster's health or another rollout does not allow a new pod template.
 
     Members that crash do not block the template, because the template may be what repairs them.
@@ -76,9 +76,9 @@ def _is_first_deployment_unfinished(observation: Observation, statefulset: Objec
 def check_cluster_health(
     observation: Observation,
     health: Health,
-    first_candidates: t.Iterable[Member],
+    first_candidates: Iterable[Member],
     statefulset: Object | None = None,
-) -> t.Iterator[Refused]:
+) -> Iterator[Refused]:
     """Yield an error if the cluster is unhealthy, unless restarting the first member may fix the cluster.
 
     :param first_candidates: the members that could be restarted first. One of them is allowed to be broken.

@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import math
 import typing as t
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from ...base.errors import end_sentence
@@ -84,7 +85,7 @@ class UpgradeState:
     clients: ClientCheck = NO_CLIENT_WAIT
     mounted_ordinals: frozenset[int] = frozenset()  # members whose volumes a helper pod has mounted
     # Why a member's new pod could not start, for the ordinals that ``list_pods_to_check`` returns
-    pod_obstacles: t.Mapping[int, Reason] = field(default_factory=dict)
+    pod_obstacles: Mapping[int, Reason] = field(default_factory=dict)
     obstructed_seconds: float = 0.0  # how long there have been such obstacles without interruption
     switchable_ordinals: frozenset[int] = frozenset()  # members whose pods can take the new image in place
 
@@ -163,7 +164,7 @@ Advance: t.TypeAlias = KeepVolumesMounted | Restart | LowerPartition | RestoreSt
 Write: t.TypeAlias = Advance | RaisePartition
 Action: t.TypeAlias = Write | Wait | Hold | ReachedTarget | Done
 # The values of ``next_action`` in a module's result. They are public, so they do not follow the class names.
-NEXT_ACTION_NAMES: t.Mapping[type, str] = {
+NEXT_ACTION_NAMES: Mapping[type, str] = {
     KeepVolumesMounted: "move",
     ReplacePod: "move",
     SwitchImage: "move",
@@ -548,7 +549,7 @@ def _wait_for_new_pod(state: UpgradeState, options: UpgradeOptions, ordinal: int
 
 
 def check_write_rate_allows_restarts(
-    state: UpgradeState, options: UpgradeOptions, pending: t.Sequence[Member]
+    state: UpgradeState, options: UpgradeOptions, pending: Sequence[Member]
 ) -> Wait | Hold | None:
     """Return None if each pending member will be able to catch up from the raft log after its restart.
 
@@ -669,7 +670,7 @@ def _list_reached_milestones(
     stability: Stability,
     options: UpgradeOptions,
     clients: ClientCheck,
-) -> t.Iterator[model.ProgressFact]:
+) -> Iterator[model.ProgressFact]:
     """Yield the milestones that the update has reached, such as "the cluster is healthy".
 
     The caller counts a milestone that it has not seen before as progress. Each milestone includes the number

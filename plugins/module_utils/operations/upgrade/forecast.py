@@ -14,6 +14,7 @@ blocked for 33 s or more.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping, Sequence
 
 from ...cluster import held_logs
 from ...cluster import members as cluster_members
@@ -38,9 +39,9 @@ class DisruptionForecast(t.NamedTuple):
 
 
 def estimate_restart_order_disruption(
-    order: t.Sequence[int],
+    order: Sequence[int],
     member_count: int,
-    leader_by_group: t.Mapping[str, int | None],
+    leader_by_group: Mapping[str, int | None],
     costs: RestartCosts,
 ) -> DisruptionForecast:
     """Estimate the raft elections and the write outage caused by restarting the members in this order.
@@ -87,7 +88,7 @@ def _estimate_raft_group_disruption(
 
 
 def list_restart_orders(
-    ordinals: t.Sequence[int], leader_by_group: t.Mapping[str, int | None]
+    ordinals: Sequence[int], leader_by_group: Mapping[str, int | None]
 ) -> dict[str, tuple[int, ...]]:
     """Return both possible restart orders by name: highest ordinal first, and raft leaders last."""
     leaders = list(leader_by_group.values())
@@ -97,9 +98,7 @@ def list_restart_orders(
     }
 
 
-def choose_least_disruptive_order(
-    forecasts: t.Mapping[str, t.Mapping[str, t.Any]], costs: RestartCosts
-) -> str:
+def choose_least_disruptive_order(forecasts: Mapping[str, Mapping[str, t.Any]], costs: RestartCosts) -> str:
     """Return the restart order that is expected to block writes for less time.
 
     The result is ``ordinal`` (highest ordinal first) or ``leader_last``. A tie gives ``ordinal``, because
@@ -119,7 +118,7 @@ def build_rollout_plan(
     order: str,
     costs: RestartCosts,
     client_impact_warning: str = "",
-    restart_ordinals: t.Sequence[int] | None = None,
+    restart_ordinals: Sequence[int] | None = None,
 ) -> dict[str, t.Any]:
     """Return the plan of a rolling update.
 
@@ -180,7 +179,7 @@ def build_rollout_plan(
     return {"order": order, "members": members, "forecast": forecasts, "notes": notes}
 
 
-def format_rollout_plan(plan: t.Mapping[str, t.Any]) -> list[str]:
+def format_rollout_plan(plan: Mapping[str, t.Any]) -> list[str]:
     """Return the plan as progress lines: one per member, then the forecast and the notes."""
     lines = []
     for member in plan["members"]:
@@ -204,7 +203,7 @@ def format_rollout_plan(plan: t.Mapping[str, t.Any]) -> list[str]:
     return lines
 
 
-def _format_forecast(forecast: t.Mapping[str, t.Any]) -> str:
+def _format_forecast(forecast: Mapping[str, t.Any]) -> str:
     return (
         f"{forecast['elections']:g} raft election(s),"
         f" writes blocked for {forecast['write_gap_ms'] / 1000:.1f} s in total"

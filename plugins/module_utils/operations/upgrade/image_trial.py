@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Sequence
 
 from ...base.aliases import Object
 from ...base.errors import raise_first
@@ -26,7 +27,7 @@ class TriedImage(t.NamedTuple):
 
     statefulset: Object
     facts: ImageFacts
-    plan_lines: t.Sequence[str] = ()
+    plan_lines: Sequence[str] = ()
 
 
 def try_image(

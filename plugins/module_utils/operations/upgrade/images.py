@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable
 
 from ...base.aliases import Object
 from ...cluster.model import Pod
@@ -47,7 +48,7 @@ def is_image_on_node(node: Object, image: str) -> bool:
     return any(qualify_image_name(name) == qualified_name for name in names)
 
 
-def list_nodes_needing_image(pods: t.Iterable[Pod], image: str) -> set[str]:
+def list_nodes_needing_image(pods: Iterable[Pod], image: str) -> set[str]:
     """Return the nodes that must pull the image before their members are restarted with it.
 
     The node of a pod that is not Ready is skipped. That member is already down, so a slow pull adds no

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
 from ...cluster.evaluation import compute_max_lag
@@ -32,9 +32,9 @@ from .decide import Action, Done, ReachedTarget, Restart, RestoreStrategy, Switc
 class LoggedProgress:
     """What has been logged about each member so far, by ordinal. It prevents repeated progress lines."""
 
-    member_phases: t.Mapping[int, str] = field(default_factory=dict)
-    restart_started_at: t.Mapping[int, float] = field(default_factory=dict)
-    initial_versions: t.Mapping[int, str] = field(default_factory=dict)  # image tags before the update
+    member_phases: Mapping[int, str] = field(default_factory=dict)
+    restart_started_at: Mapping[int, float] = field(default_factory=dict)
+    initial_versions: Mapping[int, str] = field(default_factory=dict)  # image tags before the update
     last_wait_line: str = ""
 
 

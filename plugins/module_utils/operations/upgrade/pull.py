@@ -9,7 +9,7 @@ raft election.
 from __future__ import annotations
 
 import time
-import typing as t
+from collections.abc import Container, Iterable
 
 from ...base.aliases import Log, Object
 from ...base.errors import InvalidObject, PcError, Refused, Unreachable, end_sentence
@@ -31,10 +31,10 @@ def pre_pull_image(
     profile: Profile,
     statefulset: Object,
     image: str,
-    nodes: t.Iterable[str],
+    nodes: Iterable[str],
     timeout: float,
     log: Log,
-    nodes_running_image: t.Container[str] = (),
+    nodes_running_image: Container[str] = (),
 ) -> dict[str, float]:
     """Pull the image on these nodes, and return how many seconds the pull took on each node.
 
@@ -71,7 +71,7 @@ def pre_pull_image(
 
 
 def pre_pull_rollback_image(
-    kube: Kube, profile: Profile, statefulset: Object, image: str, member_pods: t.Iterable[Object], log: Log
+    kube: Kube, profile: Profile, statefulset: Object, image: str, member_pods: Iterable[Object], log: Log
 ) -> None:
     """Pull the image that a rollback returns to, on the nodes of the members that are Ready.
 
@@ -150,7 +150,7 @@ def _raise_if_pull_failed(node: str, image: str, status: ImagePullStatus) -> Non
         )
 
 
-def _is_pull_policy_always(kube: Kube, pods: t.Iterable[Object]) -> bool:
+def _is_pull_policy_always(kube: Kube, pods: Iterable[Object]) -> bool:
     """Return whether a server-side dry run of the first pod shows the image pull policy ``Always``.
 
     The members' pod template or an admission controller can set that policy. A restarted member then starts

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import secrets
 import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from ...base.errors import call_or_return_failure
@@ -148,7 +149,7 @@ class UpgradeRecorder:
             self._warnings += [outcome] if isinstance(outcome, Reason) else []
 
     def record_update_end(
-        self, state: str, code: str, ended_at: float, broker: t.Mapping[str, t.Any]
+        self, state: str, code: str, ended_at: float, broker: Mapping[str, t.Any]
     ) -> Receipt:
         """Record how the operation ended, and return the final receipt (operation record)."""
         self._record_client_figures()
@@ -158,7 +159,7 @@ class UpgradeRecorder:
         )
         return self._receipt
 
-    def add_warnings(self, concerns: t.Iterable[Reason]) -> None:
+    def add_warnings(self, concerns: Iterable[Reason]) -> None:
         """Add warnings to the receipt (operation record), at most one for each reason code."""
         for concern in concerns:
             if concern.code not in {warning.code for warning in self._warnings}:
@@ -212,7 +213,7 @@ class UpgradeRecorder:
         self.add_warnings([warning] if warning else [])
 
 
-def _count_lost_writes(findings: t.Sequence[Reason]) -> int | None:
+def _count_lost_writes(findings: Sequence[Reason]) -> int | None:
     """Return how many test keys lost an acknowledged write, or None if the keys could not be verified."""
     codes = [finding.code for finding in findings]
     return None if "write_unverified" in codes else codes.count("write_lost")

@@ -16,6 +16,7 @@ from __future__ import annotations
 import shlex
 import typing as t
 from collections import Counter
+from collections.abc import Iterator, Mapping
 
 from ...base.reasons import get_rule
 from ...cluster import members
@@ -78,7 +79,7 @@ def find_repair_blockers(observation: Observation, health: Health, image: str) -
     return [*blockers, *_check_version_is_known(observation, health, image)]
 
 
-def _check_version_is_known(observation: Observation, health: Health, image: str) -> t.Iterator[Reason]:
+def _check_version_is_known(observation: Observation, health: Health, image: str) -> Iterator[Reason]:
     """Yield a reason unless a responding member, or at least half of the pods, have this image's version.
 
     Pods that could not pull their image are ignored. If no pod has a tag, for example because an admission
@@ -171,7 +172,7 @@ def format_plan_line(observation: Observation) -> str:
     )
 
 
-def put_stopped_members_first(plan: t.Mapping[str, t.Any], observation: Observation) -> dict[str, t.Any]:
+def put_stopped_members_first(plan: Mapping[str, t.Any], observation: Observation) -> dict[str, t.Any]:
     """Return a copy of a rolling update's plan that starts with the repair of the members that are down."""
     stopped_ordinals = _list_stopped_ordinals(observation)
     return {

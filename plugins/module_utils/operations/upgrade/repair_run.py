@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable
 
 from ...base.aliases import Object
 from ...base.wait import describe_wait, poll_until_timeout
@@ -51,7 +51,7 @@ class MemberRepair(StepwiseOperation):
                 return self.plan_steps(state) if repair.is_repair_needed(state) else Plan(False, {})
         return Plan(False, {})  # the rolling update reports a controller that is not running
 
-    def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
+    def check_preconditions(self, state: StepState) -> Iterable[Reason]:
         """Return the reasons why the crashed members must not be restarted."""
         return repair.check_preconditions(state)
 

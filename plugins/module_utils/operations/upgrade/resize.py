@@ -8,7 +8,7 @@ update revision, so the rolling update skips it. Pods that were not resized are 
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Container
 from dataclasses import dataclass
 
 from ...base.aliases import Object
@@ -44,7 +44,7 @@ class RevertResize(WriteAction):
 
 
 def decide_next_resize_action(
-    state: StepState, template_digest: str, pod_uids: t.Container[str], cancel_error: str = ""
+    state: StepState, template_digest: str, pod_uids: Container[str], cancel_error: str = ""
 ) -> Action:
     """Return the next action of an in-place resize of the members' pods.
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Container, Iterable
 
 from ...base.aliases import Object
 from ...base.errors import end_sentence
@@ -90,7 +90,7 @@ class InPlaceResize(StepwiseOperation):
 
     name = "resize"
 
-    def __init__(self, ctx: ModuleContext, template_digest: str, pod_uids: t.Container[str]) -> None:
+    def __init__(self, ctx: ModuleContext, template_digest: str, pod_uids: Container[str]) -> None:
         super().__init__(ctx)
         self._template_digest = template_digest
         self._pod_uids = pod_uids
@@ -100,7 +100,7 @@ class InPlaceResize(StepwiseOperation):
         """Observe the cluster once. The loop waits for its health."""
         return self.observe(None)
 
-    def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
+    def check_preconditions(self, state: StepState) -> Iterable[Reason]:
         """Return no failed preconditions, because ``pc_stage`` has already checked the new pod template."""
         return ()
 

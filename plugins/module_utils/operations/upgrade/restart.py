@@ -8,6 +8,7 @@ Annotating the pod template, as ``kubectl rollout restart`` does, would add a re
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Container
 
 from ...base.errors import Refused
 from ...cluster.model import Observation, Pod
@@ -35,7 +36,7 @@ class RestartPlan(t.NamedTuple):
         ]
 
 
-def plan_restart(observation: Observation, scope: str, ordinals: t.Container[int]) -> RestartPlan:
+def plan_restart(observation: Observation, scope: str, ordinals: Container[int]) -> RestartPlan:
     """Return the plan for restarting the members with these ordinals.
 
     :param scope: one word that identifies the request, such as ``all``. A later run with the same scope
@@ -73,7 +74,7 @@ def _is_recently_restarted(pod: Pod, now: float) -> bool:
     return created_at is not None and now - created_at < RESUME_WINDOW_SECONDS and not pod.problem_code
 
 
-def _read_pod_uids_of_interrupted_restart(observation: Observation, scope: str) -> t.Container[str] | None:
+def _read_pod_uids_of_interrupted_restart(observation: Observation, scope: str) -> Container[str] | None:
     """Return the UIDs of the pods that an interrupted run planned to restart.
 
     Return None if no restart with this ``scope`` (for example ``all``) is unfinished.

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Sequence
 from dataclasses import replace
 
 from ...base.aliases import Object
@@ -103,7 +103,7 @@ class Restart(RollingUpdate):
             ctx.kube, ctx.namespace, observation, ctx.profile, config_map, keeps_volumes
         )
 
-    def announce_restarts(self, costs: RestartCosts, notes: t.Sequence[str] = ()) -> None:
+    def announce_restarts(self, costs: RestartCosts, notes: Sequence[str] = ()) -> None:
         """Log the restart order and the expected disruption, and add both to the result."""
         ctx, observation = self.ctx, self.observation
         image = observation.sts.image if observation.sts else ""

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import time
-import typing as t
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 
 from ...base.errors import Unreachable
@@ -39,7 +39,7 @@ class RestartWatch:
     ctx: ModuleContext
     observer: Observer
     limits: HealthLimits
-    on_partial_state: t.Callable[[UpgradeState], None]  # gets each observation of the restarting member
+    on_partial_state: Callable[[UpgradeState], None]  # gets each observation of the restarting member
 
     def wait(self, iteration: Iteration[UpgradeState], options: UpgradeOptions) -> Iteration[UpgradeState]:
         """Wait until a pod changes.

@@ -8,6 +8,7 @@ The upgrade, rollback, restart and drain are its subclasses. Each of them has it
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 
 from ...base.aliases import Object
@@ -214,7 +215,7 @@ class RollingUpdate(LoopOperation[UpgradeState]):
             return state
         return replace(state, switchable_ordinals=self._switches.list_ordinals(state.observation))
 
-    def _find_pod_obstacles(self, ordinals: t.Collection[int]) -> dict[int, Reason]:
+    def _find_pod_obstacles(self, ordinals: Collection[int]) -> dict[int, Reason]:
         obstacles = {}
         for ordinal in ordinals:
             for error in check_member_restart(self.ctx, [ordinal], True, is_imminent=True)[:1]:
@@ -389,7 +390,7 @@ class RollingUpdate(LoopOperation[UpgradeState]):
             hold.reasons, () if is_plain_pause else (*self._lost_writes, *hold.reasons)
         )
 
-    def _build_outcome(self, stop_reasons: t.Sequence[Reason], failures: t.Sequence[Reason]) -> Ending:
+    def _build_outcome(self, stop_reasons: Sequence[Reason], failures: Sequence[Reason]) -> Ending:
         return Ending(
             self._final_state,
             f"Operation {self._recorder.operation_id} ended in state {self._final_state}.",
@@ -410,7 +411,7 @@ class RollingUpdate(LoopOperation[UpgradeState]):
         """Return the receipt that was collected during the update."""
         return self._recorder.record_update_end(ending.state, ending.code, ended_at, self.broker_figures)
 
-    def add_concerns(self, concerns: t.Iterable[Reason]) -> None:
+    def add_concerns(self, concerns: Iterable[Reason]) -> None:
         """Add warnings to the receipt, which is part of the module's result."""
         self._recorder.add_warnings(concerns)
         self.result["receipt"] = self._recorder.receipt

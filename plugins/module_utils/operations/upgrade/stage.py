@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from ...base.aliases import Object
@@ -107,7 +107,7 @@ def check_preconditions(
     health: Health,
     staged: StagedTemplate,
     options: StageOptions,
-    pod_errors: t.Sequence[Refused],
+    pod_errors: Sequence[Refused],
 ) -> list[Refused]:
     """Return every reason why the new pod template must not be written; empty if all checks pass.
 
@@ -155,7 +155,7 @@ def check_staged_storage_format(ctx: ModuleContext, statefulset: Object) -> list
 def check_pods_can_start(
     ctx: ModuleContext,
     staged: StagedTemplate,
-    planned_config_maps: t.Sequence[Object],
+    planned_config_maps: Sequence[Object],
     rollback_revision: str = "",
 ) -> tuple[list[Refused], FitCheck]:
     """Return errors if a member could not start with the staged pod template, and the check of the nodes.
@@ -320,9 +320,7 @@ def build_rollback_config_map(kube: Kube, spec: ClusterSpec, template: Object) -
     return [{"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": mounted.get("data", {})}]
 
 
-def apply_config_maps(
-    kube: Kube, config_maps: t.Sequence[Object], force: bool, dry_run: bool = False
-) -> None:
+def apply_config_maps(kube: Kube, config_maps: Sequence[Object], force: bool, dry_run: bool = False) -> None:
     """Write the ConfigMaps with server-side apply.
 
     :raises Conflict: another field manager owns one of the fields.

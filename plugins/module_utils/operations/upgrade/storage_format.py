@@ -8,7 +8,7 @@ release of this collection may have started any.
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Callable, Sequence
 
 from ...base.aliases import Object
 from ...base.errors import Refused
@@ -20,7 +20,7 @@ from ...records.manifest import Manifest
 from ...server.profiles import Profile
 
 
-def check_update_can_continue(profile: Profile, statefulset: Object, pods: t.Sequence[Pod]) -> list[Refused]:
+def check_update_can_continue(profile: Profile, statefulset: Object, pods: Sequence[Pod]) -> list[Refused]:
     """Return an error if the pod template would move more members to another storage format."""
     update_revision = statefulset.get("status", {}).get("updateRevision")
     if update_revision == _find_revision_before_update(statefulset, pods):
@@ -36,9 +36,9 @@ def check_update_can_continue(profile: Profile, statefulset: Object, pods: t.Seq
 def check_rollback(
     profile: Profile,
     statefulset: Object,
-    pods: t.Sequence[Pod],
+    pods: Sequence[Pod],
     target: Object,
-    find_backup: t.Callable[[str], Manifest | None] = lambda _image: None,
+    find_backup: Callable[[str], Manifest | None] = lambda _image: None,
 ) -> tuple[list[Refused], list[str]]:
     """Return the errors and the warnings about the storage format for a rollback.
 
@@ -72,7 +72,7 @@ def check_rollback(
     return [Refused(error.reason, str(error), hint) for error in errors], []
 
 
-def _find_revision_before_update(statefulset: Object, pods: t.Sequence[Pod]) -> str:
+def _find_revision_before_update(statefulset: Object, pods: Sequence[Pod]) -> str:
     """Return the revision from which an unfinished update started; empty if no update is unfinished."""
     if history.has_unfinished_rollout(statefulset):
         return get_annotation(statefulset, "returning") or get_annotation(statefulset, "previous")

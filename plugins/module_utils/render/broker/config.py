@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
+from collections.abc import Iterator, Mapping
 
 from ...base.aliases import Object, Options
 from ...base.errors import BadInput, Refused
@@ -161,7 +162,7 @@ def _choose_limits(current: str) -> Object:
 
 
 @contextlib.contextmanager
-def _refuse_invalid_toml() -> t.Iterator[None]:
+def _refuse_invalid_toml() -> Iterator[None]:
     try:
         yield
     except (ValueError, TypeError, AttributeError):
@@ -173,7 +174,7 @@ def _apply_overrides(tables: Object, overrides: Options, initial: Options) -> Ob
     """Return the tables with the user's values, in which None stands for the value in ``initial``, if any."""
     merged = dict(tables)
     for key, value in overrides.items():
-        if isinstance(value, t.Mapping):
+        if isinstance(value, Mapping):
             inner = _apply_overrides(tables.get(key, {}), value, initial.get(key, {}))
             # The server's defaults differ between an empty and a missing table.
             merged[key] = None if value and not inner else inner
@@ -190,7 +191,7 @@ def _flatten(tables: Options, prefix: str = "") -> Object:
     values: Object = {}
     for key, value in tables.items():
         path = f"{prefix}{key}"
-        values |= _flatten(value, f"{path}.") if isinstance(value, t.Mapping) else {path: value}
+        values |= _flatten(value, f"{path}.") if isinstance(value, Mapping) else {path: value}
     return values
 
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import ipaddress
 import typing as t
+from collections.abc import Collection, Mapping
 
 from ...base.aliases import Options
 from ...base.errors import BadInput
@@ -21,10 +22,10 @@ _INTERNAL_KEY = "internal"
 class ExposeOption(t.NamedTuple):
     """What the user has declared. None keeps the current value."""
 
-    listeners: t.Mapping[Listener, dict[str, int]] | None  # with the fields of each Service port
-    annotations: t.Mapping[str, str | None]  # None removes an annotation
+    listeners: Mapping[Listener, dict[str, int]] | None  # with the fields of each Service port
+    annotations: Mapping[str, str | None]  # None removes an annotation
     source_ranges: list[str] | None
-    internal: t.Collection[Listener] = ()  # the listeners that are only for pods
+    internal: Collection[Listener] = ()  # the listeners that are only for pods
 
 
 def parse_expose_option(value: Options | None) -> ExposeOption:
@@ -44,7 +45,7 @@ def parse_expose_option(value: Options | None) -> ExposeOption:
     )
 
 
-def _parse_dict(option: str, value: object, keys: t.Collection[str] = ()) -> Options:
+def _parse_dict(option: str, value: object, keys: Collection[str] = ()) -> Options:
     if value is None:
         return {}
     if not isinstance(value, dict):

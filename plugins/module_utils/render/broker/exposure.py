@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import copy
-import typing as t
+from collections.abc import Collection, Iterable, Mapping
 
 from ...base.aliases import Object
 from ...base.errors import BadInput
@@ -49,7 +49,7 @@ def list_external_ports(settings: BrokerSettings) -> list[Object]:
 
 
 def find_exposed_listeners(
-    settings: BrokerSettings, ports: t.Iterable[Object] | None = None
+    settings: BrokerSettings, ports: Iterable[Object] | None = None
 ) -> dict[Listener, Object]:
     """Return the listeners that a Service and the NetworkPolicy both expose, each with its Service port.
 
@@ -160,7 +160,7 @@ def _list_policy_ports(settings: BrokerSettings) -> list[Object]:
     return [entry for rule in settings.policy.get("ingress", ()) for entry in rule.get("ports", ())]
 
 
-def _set_plaintext_annotation(service: Object, listeners: t.Iterable[Listener]) -> Object:
+def _set_plaintext_annotation(service: Object, listeners: Iterable[Listener]) -> Object:
     annotations = dict(service.get("annotations", {}))
     annotations.pop(PLAINTEXT_ANNOTATION, None)
     if names := sorted(each.name for each in listeners if not each.has_tls):
@@ -206,7 +206,7 @@ def _set_type(settings: BrokerSettings, service_type: str) -> BrokerSettings:
 
 
 def _apply_listeners(
-    settings: BrokerSettings, declared: t.Mapping[Listener, Object], only_internal: t.Collection[Listener]
+    settings: BrokerSettings, declared: Mapping[Listener, Object], only_internal: Collection[Listener]
 ) -> BrokerSettings:
     service, policy, pod_ports = dict(settings.service), settings.policy, parse_pod_ports(settings.config)
     if policy:
@@ -223,7 +223,7 @@ def _apply_listeners(
     return settings._replace(service=_set_plaintext_annotation(service, external), policy=policy)
 
 
-def _set_listeners(ports: list[Object], declared: t.Mapping[Listener, Object], config: str) -> list[Object]:
+def _set_listeners(ports: list[Object], declared: Mapping[Listener, Object], config: str) -> list[Object]:
     """Return the Service's ports. Ports that lead to no listener, and a listener's further ports, stay."""
     pod_ports = parse_pod_ports(config)
     result = [dict(port) for port in ports if find_listener(port, pod_ports) in (None, *declared)]
@@ -259,7 +259,7 @@ def _check_service(service_type: str, service: Object) -> None:
         raise BadInput("service_type", service_type, "only a load balancer enforces source ranges.", hint)
 
 
-def _check_ports_differ(option: str, ports: t.Iterable[tuple[str, int]]) -> None:
+def _check_ports_differ(option: str, ports: Iterable[tuple[str, int]]) -> None:
     name_by_port: dict[int, str] = {}
     for name, port in ports:
         if port in name_by_port:

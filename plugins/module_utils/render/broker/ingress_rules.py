@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import copy
-import typing as t
+from collections.abc import Collection, Sequence
 
 from ...base.aliases import Object
 from ...server.listeners import MQTT, MQTTS, Listener, PodPorts
@@ -20,7 +20,7 @@ def find_listener(entry: Object, pod_ports: PodPorts) -> Listener | None:
     return next((each for each, port in [*pod_ports.items(), *named] if port == target), None)
 
 
-def is_admitted(rules: t.Sequence[Object], listener: Listener, pod_ports: PodPorts) -> bool:
+def is_admitted(rules: Sequence[Object], listener: Listener, pod_ports: PodPorts) -> bool:
     """Return whether a rule admits any source to the listener."""
     return any(
         "port" not in entry
@@ -37,7 +37,7 @@ def build_port(port: int) -> Object:
 
 
 def set_listeners(
-    rules: t.Sequence[Object], listeners: t.Collection[Listener], pod_ports: PodPorts
+    rules: Sequence[Object], listeners: Collection[Listener], pod_ports: PodPorts
 ) -> list[Object]:
     """Return rules that name only these listeners. A new listener gets the sources of the existing ones."""
     result = copy.deepcopy(list(rules))

@@ -7,6 +7,7 @@ from __future__ import annotations
 import hashlib
 import json
 import typing as t
+from collections.abc import Mapping
 from dataclasses import dataclass
 
 from ...base.aliases import Object
@@ -51,7 +52,7 @@ class BrokerObjects:
         """The name of the Secret from which the server gets its passwords."""
         return f"{self.settings.name}-credentials"
 
-    def build_secret(self, name: str, values: t.Mapping[str, str], secret_type: str = "Opaque") -> Object:
+    def build_secret(self, name: str, values: Mapping[str, str], secret_type: str = "Opaque") -> Object:
         """Return a Secret of the broker."""
         data = admin_credentials.build_secret(self.cluster, name, values)["data"]
         return self._build("v1", "Secret", name, type=secret_type, data=data)
@@ -115,7 +116,7 @@ class BrokerObjects:
             spec |= network.build_egress_fields(peers)
         return self._build("networking.k8s.io/v1", "NetworkPolicy", self.settings.name, spec=spec)
 
-    def build_statefulset(self, client_labels: t.Mapping[str, str], size: str = "") -> Object:
+    def build_statefulset(self, client_labels: Mapping[str, str], size: str = "") -> Object:
         """Return the StatefulSet. A new configuration changes its pod template.
 
         :param client_labels: the pod labels that the members' NetworkPolicy admits.

@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import json
 import typing as t
+from collections.abc import Iterator
 
 from tests.integration.support.cluster import Object, kubectl
 
@@ -27,7 +28,7 @@ def build_released_pv(namespace: str, name: str) -> Object:
 
 
 @contextlib.contextmanager
-def temporary_released_pv(name: str, namespace: str = OTHER_NAMESPACE) -> t.Iterator[None]:
+def temporary_released_pv(name: str, namespace: str = OTHER_NAMESPACE) -> Iterator[None]:
     """Create a released PersistentVolume, and delete it when the block ends."""
     kubectl("apply", "-f", "-", text=json.dumps(build_released_pv(namespace, name)))
     try:
@@ -49,7 +50,7 @@ def build_snapshot_content(namespace: str) -> Object:
 
 
 @contextlib.contextmanager
-def temporary_snapshot_content(name: str) -> t.Iterator[None]:
+def temporary_snapshot_content(name: str) -> Iterator[None]:
     """Create a VolumeSnapshotContent of the other team, and delete it when the block ends."""
     content = build_snapshot_content(OTHER_NAMESPACE)
     kubectl("create", "-f", "-", text=json.dumps({**content, "metadata": {"name": name}}))

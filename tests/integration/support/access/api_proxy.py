@@ -13,6 +13,7 @@ import threading
 import time
 import typing as t
 import urllib.parse
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
@@ -22,7 +23,7 @@ from tests.integration.support.cluster import Object
 from tests.support.recording_servers import list_identity_headers
 
 DROPPED_HEADERS = {"connection", "transfer-encoding", "content-length", "host", "accept-encoding"}
-ResponseEditor = t.Callable[[str, Object], None]
+ResponseEditor = Callable[[str, Object], None]
 
 
 @dataclass
@@ -35,7 +36,7 @@ class ProxyFaults:
     clock_skew_seconds: float = 0.0  # how far the Date header is ahead of the local clock
     is_down: bool = False  # close every connection without a response
     edit: ResponseEditor | None = None  # receives the path and the JSON response, and changes the response
-    rejects: t.Callable[[str, str, bytes], bool] | None = None  # (method, path, body): True sends a 400
+    rejects: Callable[[str, str, bytes], bool] | None = None  # (method, path, body): True sends a 400
     rejection_message: str = "BadRequest"
     # The distinct combinations of credentials and impersonation headers that the requests had.
     identities: set[frozenset[str]] = field(default_factory=set)
@@ -166,7 +167,7 @@ class _Server(ThreadingHTTPServer):
 @contextlib.contextmanager
 def faulty_api_proxy(
     tls: ssl.SSLContext | None = None, **faults: t.Any
-) -> t.Iterator[tuple[Object, ProxyFaults]]:
+) -> Iterator[tuple[Object, ProxyFaults]]:
     """Start the proxy. Yield the module options that connect through it, and its ``ProxyFaults``."""
     server = _Server(ProxyFaults(**faults))
     if tls:

@@ -9,6 +9,7 @@ import json
 import pathlib
 import threading
 import typing as t
+from collections.abc import Iterator, Mapping
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import PcError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
@@ -20,13 +21,13 @@ FAKE_BACKUP_ID = "20261125-070501-4f3a"  # no backup has this ID
 JOB_NAME_LABEL = "batch.kubernetes.io/job-name"
 
 
-def build_config_map(name: str, data: t.Mapping[str, t.Any]) -> Object:
+def build_config_map(name: str, data: Mapping[str, t.Any]) -> Object:
     """Return a ConfigMap with this data. Values that are not strings are encoded as JSON."""
     texts = {key: value if isinstance(value, str) else json.dumps(value) for key, value in data.items()}
     return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}, "data": texts}
 
 
-def build_forged_pvc(name: str, volume: str, labels: t.Mapping[str, str]) -> Object:
+def build_forged_pvc(name: str, volume: str, labels: Mapping[str, str]) -> Object:
     """Return a PVC that refers to another team's PersistentVolume but looks like one of the collection's."""
     spec = {
         "accessModes": ["ReadWriteOnce"],
@@ -92,7 +93,7 @@ class Attacker:
         self.kubectl("apply", "-f", "-", text=json.dumps(object_list))
 
     @contextlib.contextmanager
-    def impersonate_job_pods(self) -> t.Iterator[list[str]]:
+    def impersonate_job_pods(self) -> Iterator[list[str]]:
         """Give each Job an extra pod that has the Job's label and succeeds with different output.
 
         The extra pod is newer than the Job's own. Yields a growing list of the Jobs that have one.

@@ -11,7 +11,7 @@ from __future__ import annotations
 import contextlib
 import json
 import pathlib
-import typing as t
+from collections.abc import Iterator
 
 from tests.integration.support.cluster import Cluster, kubectl
 from tests.integration.support.eventually import wait_until
@@ -107,7 +107,7 @@ def is_token_accepted(token: str) -> bool:
 
 
 @contextlib.contextmanager
-def expiring_tokens(cluster: Cluster, folder: pathlib.Path) -> t.Iterator[ExpiringTokens]:
+def expiring_tokens(cluster: Cluster, folder: pathlib.Path) -> Iterator[ExpiringTokens]:
     """Yield ``ExpiringTokens``, and delete their ClusterRoleBinding afterwards. The namespace must exist."""
     tokens = ExpiringTokens(cluster, folder)
     try:

@@ -15,7 +15,7 @@ import select
 import socket
 import ssl
 import threading
-import typing as t
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from urllib.parse import urlsplit
 
@@ -146,7 +146,7 @@ def _relay(client: socket.socket, upstream: socket.socket) -> None:
 
 
 @contextlib.contextmanager
-def laptop_proxy(namespace: str, folder: pathlib.Path, **user: str) -> t.Iterator[Laptop]:
+def laptop_proxy(namespace: str, folder: pathlib.Path, **user: str) -> Iterator[Laptop]:
     """Start the proxy, and yield what it shows.
 
     :param user: the fields of the kubeconfig's user, such as ``as`` for an account to impersonate.

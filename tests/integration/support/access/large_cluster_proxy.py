@@ -14,7 +14,7 @@ import json
 import pathlib
 import re
 import threading
-import typing as t
+from collections.abc import Iterator
 from dataclasses import dataclass
 from urllib.parse import parse_qsl, urlsplit
 
@@ -127,7 +127,7 @@ def _matches(selector: str, labels: dict[str, str]) -> bool:
 
 
 @contextlib.contextmanager
-def large_cluster_proxy(size: ClusterSize, folder: pathlib.Path) -> t.Iterator[str]:
+def large_cluster_proxy(size: ClusterSize, folder: pathlib.Path) -> Iterator[str]:
     """Start the proxy, and yield the path of a kubeconfig for it. ``size`` may change afterwards."""
     server = _Server(size)
     threading.Thread(target=server.serve_forever, daemon=True).start()

@@ -10,7 +10,7 @@ import json
 import subprocess
 import threading
 import time
-import typing as t
+from collections.abc import Iterable, Iterator
 
 from tests.integration.support.cluster import WATCH_QUERY, Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
@@ -41,7 +41,7 @@ class UidRanges:
         """Return the first UID of the range that a namespace of this name got last."""
         return dict(self.assigned)[namespace]
 
-    def follow(self, events: t.Iterable[str]) -> None:
+    def follow(self, events: Iterable[str]) -> None:
         """Assign a range to each of the test's namespaces in a stream of watch events."""
         for line in events:
             metadata = json.loads(line)["object"].get("metadata", {})
@@ -57,7 +57,7 @@ class UidRanges:
 
 
 @contextlib.contextmanager
-def assign_uid_ranges(cluster: Cluster, delay_seconds: float = 2.0) -> t.Iterator[UidRanges]:
+def assign_uid_ranges(cluster: Cluster, delay_seconds: float = 2.0) -> Iterator[UidRanges]:
     """Make the test's namespaces behave like OpenShift projects during the block.
 
     A namespace gets its range ``delay_seconds`` after its creation, and admits no pod until then. After that,

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import json
-import typing as t
+from collections.abc import Iterator
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.eventually import wait_until
@@ -26,7 +26,7 @@ UNREADABLE_CONFIG = (
 
 
 @contextlib.contextmanager
-def break_new_pods(cluster: Cluster, condition: str, patches: str) -> t.Iterator[None]:
+def break_new_pods(cluster: Cluster, condition: str, patches: str) -> Iterator[None]:
     """Make new member pods crash if they meet the condition, as if the data had outgrown their template."""
     template = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]
     probe = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "probe"}}

@@ -11,7 +11,7 @@ import pathlib
 import shutil
 import signal
 import subprocess
-import typing as t
+from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from tests.integration.support import eventually
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
@@ -63,7 +63,7 @@ def fail_snapshots(
 
 
 @contextlib.contextmanager
-def _inject_csi_fault(cluster: Cluster, ordinal: int, operation: str, error: str) -> t.Iterator[pathlib.Path]:
+def _inject_csi_fault(cluster: Cluster, ordinal: int, operation: str, error: str) -> Iterator[pathlib.Path]:
     volume = cluster.get("pvc", f"data-{NAME}-{ordinal}")["spec"]["volumeName"]
     csi = json.loads(kubectl("get", "pv", volume, "-o", "json"))["spec"]["csi"]
     state = pathlib.Path(os.environ.get("PC_TESTBED_STATE", "/var/lib/robustmq-testbed"))
@@ -76,7 +76,7 @@ def _inject_csi_fault(cluster: Cluster, ordinal: int, operation: str, error: str
 
 
 @contextlib.contextmanager
-def suspend_members(cluster: Cluster, *ordinals: int) -> t.Iterator[None]:
+def suspend_members(cluster: Cluster, *ordinals: int) -> Iterator[None]:
     """Suspend the members with SIGSTOP. Their ports still accept connections, but never respond."""
     pids = [wait_for_server_pid(cluster, ordinal) for ordinal in ordinals]
     try:
@@ -91,8 +91,8 @@ def suspend_members(cluster: Cluster, *ordinals: int) -> t.Iterator[None]:
 
 @contextlib.contextmanager
 def suspend_until_log_is_purged(
-    cluster: Cluster, follower: int, leader: int, groups: t.Sequence[str] = ()
-) -> t.Iterator[None]:
+    cluster: Cluster, follower: int, leader: int, groups: Sequence[str] = ()
+) -> Iterator[None]:
     """Suspend a follower during the block's writes, and until it can only catch up by a snapshot.
 
     The writes alone are not enough. A leader purges no entry while a request to a follower contains it, and
@@ -115,7 +115,7 @@ def suspend_until_log_is_purged(
 
 
 @contextlib.contextmanager
-def _filter_packets(cluster: Cluster, pods: t.Iterable[str], **chains: str) -> t.Iterator[None]:
+def _filter_packets(cluster: Cluster, pods: Iterable[str], **chains: str) -> Iterator[None]:
     # Enter the pod's network namespace through its first process, the sandbox. The sandbox keeps running
     # if the member's container exits.
     nft_commands = [["nsenter", "-t", str(list_pod_pids(cluster, pod)[0]), "-n", "nft"] for pod in pods]
@@ -225,7 +225,7 @@ def reset_port_connections(cluster: Cluster, pod: str, port: int) -> contextlib.
 
 
 @contextlib.contextmanager
-def inject_fault(cluster: Cluster, ordinal: int, *args: str) -> t.Iterator[None]:
+def inject_fault(cluster: Cluster, ordinal: int, *args: str) -> Iterator[None]:
     """Enable one of the reference member's built-in faults, and clear it when the block ends."""
     set_fault(cluster, ordinal, *args)
     try:
@@ -235,7 +235,7 @@ def inject_fault(cluster: Cluster, ordinal: int, *args: str) -> t.Iterator[None]
 
 
 @contextlib.contextmanager
-def fill_volume(folder: pathlib.Path) -> t.Iterator[None]:
+def fill_volume(folder: pathlib.Path) -> Iterator[None]:
     """Use up every free block of the volume with a ballast file, and delete the file afterwards."""
     ballast = folder / "ballast"
     try:
@@ -250,7 +250,7 @@ def fill_volume(folder: pathlib.Path) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def fill_all_volumes(cluster: Cluster) -> t.Iterator[None]:
+def fill_all_volumes(cluster: Cluster) -> Iterator[None]:
     """Keep the volume of every member full while the block runs."""
     with contextlib.ExitStack() as stack:
         for ordinal in cluster.ordinals:
@@ -259,7 +259,7 @@ def fill_all_volumes(cluster: Cluster) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def hide_volume_contents(folder: pathlib.Path) -> t.Iterator[None]:
+def hide_volume_contents(folder: pathlib.Path) -> Iterator[None]:
     """Move all files into ext4's ``lost+found`` so that the volume looks empty. Open files keep working."""
     hidden = [entry for entry in folder.iterdir() if entry.name != "lost+found"]
     try:
@@ -272,7 +272,7 @@ def hide_volume_contents(folder: pathlib.Path) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def freeze_volume(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
+def freeze_volume(cluster: Cluster, ordinal: int) -> Iterator[None]:
     """Freeze a member's file system, so that writes hang without an error, as on a disconnected disk."""
     mount = str(find_data_dir(cluster, ordinal))
     _run(["fsfreeze", "--freeze", mount])
@@ -297,9 +297,7 @@ def kill_member(cluster: Cluster, ordinal: int) -> int:
     return pid
 
 
-def restart_with_changed_data(
-    cluster: Cluster, ordinal: int, change: t.Callable[[pathlib.Path], None]
-) -> int:
+def restart_with_changed_data(cluster: Cluster, ordinal: int, change: Callable[[pathlib.Path], None]) -> int:
     """Suspend a member, call ``change`` on its data directory, then kill the member so that it restarts.
 
     :returns: the PID of the killed process.
@@ -344,7 +342,7 @@ def wipe_directory(folder: pathlib.Path) -> None:
             entry.unlink()
 
 
-def make_directory_replacer(source: pathlib.Path) -> t.Callable[[pathlib.Path], None]:
+def make_directory_replacer(source: pathlib.Path) -> Callable[[pathlib.Path], None]:
     """Return a function that replaces a directory's contents with a copy of ``source``, with its owners."""
 
     def change(folder: pathlib.Path) -> None:

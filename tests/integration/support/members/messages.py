@@ -14,6 +14,7 @@ import time
 import typing as t
 import urllib.request
 import uuid
+from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 
@@ -96,7 +97,7 @@ class _BincodeReader:
         value, self.data = self.data[:size], self.data[size:]
         return value.decode()
 
-    def read_list(self, read: t.Callable[[], T]) -> list[T]:
+    def read_list(self, read: Callable[[], T]) -> list[T]:
         return [read() for _item in range(self.read_int())]
 
 
@@ -121,7 +122,7 @@ def _parse_segment(record: bytes, topics: dict[str, str]) -> Shard:
     return Shard(name, topics.get(name, ""), replicas, in_sync, leader, status != UNAVAILABLE)
 
 
-def _retry(action: t.Callable[[], T], seconds: float = TIMEOUT_SECONDS) -> T:
+def _retry(action: Callable[[], T], seconds: float = TIMEOUT_SECONDS) -> T:
     deadline = time.monotonic() + seconds
     while True:
         try:

@@ -12,7 +12,7 @@ import signal
 import struct
 import subprocess
 import time
-import typing as t
+from collections.abc import Iterator
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
@@ -33,7 +33,7 @@ def read_container(cluster: Cluster, pod: str) -> Object:
 
 
 @contextlib.contextmanager
-def expect_restart(cluster: Cluster, *pods: str, seconds: float = 400) -> t.Iterator[None]:
+def expect_restart(cluster: Cluster, *pods: str, seconds: float = 400) -> Iterator[None]:
     """After the block, wait until each of these pods has another container that is Ready."""
     old = {read_container(cluster, pod)["containerID"] for pod in pods}
     yield
@@ -64,7 +64,7 @@ def delete_pods(cluster: Cluster, *pods: str) -> None:
 
 
 @contextlib.contextmanager
-def block_new_pods(cluster: Cluster, *statefulsets: str) -> t.Iterator[None]:
+def block_new_pods(cluster: Cluster, *statefulsets: str) -> Iterator[None]:
     """Let no pod be created in the namespace until the block ends."""
     scope = ("-n", cluster.namespace)
     kubectl("create", "quota", "no-pods", "--hard=pods=0", *scope)
@@ -79,7 +79,7 @@ def block_new_pods(cluster: Cluster, *statefulsets: str) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def keep_members_dead(cluster: Cluster, *ordinals: int) -> t.Iterator[None]:
+def keep_members_dead(cluster: Cluster, *ordinals: int) -> Iterator[None]:
     """Kill members with SIGKILL and delete their pods. No pod can be created until the block ends."""
     with block_new_pods(cluster):
         for ordinal in ordinals:
@@ -89,7 +89,7 @@ def keep_members_dead(cluster: Cluster, *ordinals: int) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def cut_power(cluster: Cluster, *pods: str) -> t.Iterator[float]:
+def cut_power(cluster: Cluster, *pods: str) -> Iterator[float]:
     """Drop the unsynced writes to the pods' volumes, kill their servers, and yield the monotonic time.
 
     After the block, new pods mount the volumes again and become Ready.
@@ -131,7 +131,7 @@ def _try_to_unmount(device: str) -> bool:
     return not any(pathlib.Path("/sys/fs").glob(f"*/{device}"))
 
 
-def _list_agent_pids(cluster: Cluster, pod: str) -> t.Iterator[int]:
+def _list_agent_pids(cluster: Cluster, pod: str) -> Iterator[int]:
     for pid in list_pod_pids(cluster, pod):
         with contextlib.suppress(OSError):
             if is_wrapper(pathlib.Path(f"/proc/{pid}/cmdline").read_bytes()):

@@ -17,6 +17,7 @@ import subprocess
 import time
 import typing as t
 import uuid
+from collections.abc import Callable
 
 import jinja2
 import yaml
@@ -152,7 +153,7 @@ class AwxJob:
         """Whether any process that the job started is still running."""
         return bool(list_marked_pids(self._env_marker))
 
-    def wait_until(self, condition: t.Callable[[], t.Any], description: str, seconds: float = 120) -> None:
+    def wait_until(self, condition: Callable[[], t.Any], description: str, seconds: float = 120) -> None:
         """Wait until the condition is true. Fail if the job ends first or the timeout expires."""
         deadline = time.monotonic() + seconds
         while not condition():

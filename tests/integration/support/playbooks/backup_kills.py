@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable, Collection
 
 from tests.integration.support.cluster import Cluster
 
@@ -12,7 +13,7 @@ from .backup_runs import list_backup_leftovers, list_running_job_pods
 from .upgrade_runs import PlaybookProcess, start_upgrade
 
 # Decides when to kill a run. The last argument has the names of the objects that existed before the run.
-Trigger = t.Callable[[Cluster, PlaybookProcess, t.Collection[str]], t.Any]
+Trigger = Callable[[Cluster, PlaybookProcess, Collection[str]], t.Any]
 
 
 def when_printed(text: str) -> Trigger:

@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import time
 import typing as t
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 
 from tests.integration.support import eventually
@@ -44,14 +45,14 @@ class HealthCase:
     """
 
     name: str
-    fault: t.Callable[[Cluster, Roles], contextlib.AbstractContextManager[object]]
-    expected: t.Callable[[Roles], set[Finding]]
+    fault: Callable[[Cluster, Roles], contextlib.AbstractContextManager[object]]
+    expected: Callable[[Roles], set[Finding]]
     allowed_codes: frozenset[str] = frozenset()
     # The only members that the health result may list as safe to restart.
-    restart_safe: t.Callable[[Roles], set[int]] = lambda roles: {roles.follower}
+    restart_safe: Callable[[Roles], set[int]] = lambda roles: {roles.follower}
     writes_possible: bool | None = None  # whether a client's write is acknowledged; None skips the check
     detection_seconds: float = 12.0  # how long the members or the kubelet may take to notice the fault
-    options: t.Mapping[str, t.Any] | None = None
+    options: Mapping[str, t.Any] | None = None
 
 
 def poll_until_healthy(cluster: Cluster, seconds: float = 60, **options: t.Any) -> Object:
@@ -143,7 +144,7 @@ def _check_restart_and_write_flags(cluster: Cluster, case: HealthCase, roles: Ro
     )
 
 
-def assert_health_cases(cluster: Cluster, cases: t.Sequence[HealthCase]) -> None:
+def assert_health_cases(cluster: Cluster, cases: Sequence[HealthCase]) -> None:
     """Run the cases in turn on one cluster, which recovers in between. Fail with all mismatches."""
     mismatches = []
     for case in cases:

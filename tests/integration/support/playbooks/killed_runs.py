@@ -18,6 +18,7 @@ import signal
 import subprocess
 import sys
 import typing as t
+from collections.abc import Container, Iterable, Iterator
 from unittest import mock
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import PcError
@@ -52,7 +53,7 @@ KILL_KINDS = {
 
 
 def run_replace_until_killed(
-    cluster: Cluster, ordinal: int, kill_points: t.Iterable[str], **options: t.Any
+    cluster: Cluster, ordinal: int, kill_points: Iterable[str], **options: t.Any
 ) -> str:
     """Call ``run_until_killed`` for ``pc_replace_member`` on this member."""
     return run_until_killed(cluster, "pc_replace_member", kill_points, ordinal=ordinal, **options)
@@ -66,7 +67,7 @@ def rerun_until_complete(cluster: Cluster, module: str, **options: t.Any) -> lis
     return kill_points
 
 
-def run_until_killed(cluster: Cluster, module: str, kill_points: t.Iterable[str], **options: t.Any) -> str:
+def run_until_killed(cluster: Cluster, module: str, kill_points: Iterable[str], **options: t.Any) -> str:
     """Start or resume an operation. Return the write after which it was killed, or "" if it finished.
 
     :param kill_points: the writes after which earlier runs were killed. This run continues past them.
@@ -97,7 +98,7 @@ def kill_self(point: str) -> None:
 
 
 @contextlib.contextmanager
-def kill_after_new_write(kill_points: t.Container[str], kinds: t.Container[str] = ()) -> t.Iterator[None]:
+def kill_after_new_write(kill_points: Container[str], kinds: Container[str] = ()) -> Iterator[None]:
     """Kill this process with SIGKILL once the API server accepts a write that is not in ``kill_points``."""
     original_act, original_step, original_request = (
         VolumeReplacement.apply,

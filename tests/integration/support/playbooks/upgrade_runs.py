@@ -15,6 +15,7 @@ import threading
 import time
 import typing as t
 import uuid
+from collections.abc import Callable
 
 from tests.integration.support import eventually
 from tests.integration.support.cluster import COLLECTION, NAME, Cluster, Object, PlaybookResult
@@ -119,7 +120,7 @@ def identify_server(cluster: Cluster, ordinal: int) -> tuple[str, str]:
     return read_pod_uid(cluster, ordinal), labels.get("controller-revision-hash", "")
 
 
-def wait_for_condition(condition: t.Callable[[], t.Any], description: str, seconds: float = 120) -> None:
+def wait_for_condition(condition: Callable[[], t.Any], description: str, seconds: float = 120) -> None:
     """Wait until the condition is true. On a timeout, fail with the description."""
     eventually.wait_until(condition, seconds=seconds, message=f"timed out waiting for: {description}")
 
@@ -150,7 +151,7 @@ def list_marked_pids(marker: str) -> list[int]:
     return [pid for pid in _list_pids() if marker.encode() in _read_environment(pid)]
 
 
-def kill_marked_processes(marker: str, reap: t.Callable[[], t.Any]) -> None:
+def kill_marked_processes(marker: str, reap: Callable[[], t.Any]) -> None:
     """Kill all processes with this marker in their environment, as if their machine had crashed.
 
     Killing the playbook's process group is not enough, because Ansible runs each task's worker, and so the
@@ -201,7 +202,7 @@ class PlaybookProcess:
             (line.strip() for line in reversed(self.lines) if f"{NAME}-" in line and " -> " in line), ""
         )
 
-    def wait_until(self, condition: t.Callable[[], t.Any], description: str, seconds: float = 120) -> None:
+    def wait_until(self, condition: Callable[[], t.Any], description: str, seconds: float = 120) -> None:
         """Wait until the condition is true. Fail if the playbook ends first or the timeout expires."""
         deadline = time.monotonic() + seconds
 

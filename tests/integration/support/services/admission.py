@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import contextlib
 import json
-import typing as t
 import uuid
+from collections.abc import Iterator, Sequence
 
 from tests.integration.support.cluster import Object, kubectl
 
@@ -21,8 +21,8 @@ def build_json_patch(patches: str) -> Object:
 
 @contextlib.contextmanager
 def mutate_new_pods(
-    namespace: str, mutation: Object, condition: str = "true", label_rules: t.Sequence[Object] = ()
-) -> t.Iterator[None]:
+    namespace: str, mutation: Object, condition: str = "true", label_rules: Sequence[Object] = ()
+) -> Iterator[None]:
     """Apply the mutation during the block. Its effect is delayed, so wait until a dry run shows it."""
     policy = {
         "reinvocationPolicy": "Never",
@@ -38,7 +38,7 @@ def mutate_new_pods(
 
 
 @contextlib.contextmanager
-def keep_deleted_network_policies(namespace: str, name_suffix: str) -> t.Iterator[None]:
+def keep_deleted_network_policies(namespace: str, name_suffix: str) -> Iterator[None]:
     """Give new NetworkPolicies with such a name a finalizer, so that they stay in effect when deleted."""
     rule = {
         "apiGroups": ["networking.k8s.io"],
@@ -63,7 +63,7 @@ def keep_deleted_network_policies(namespace: str, name_suffix: str) -> t.Iterato
 
 
 @contextlib.contextmanager
-def _apply_mutating_policy(namespace: str, policy: Object) -> t.Iterator[None]:
+def _apply_mutating_policy(namespace: str, policy: Object) -> Iterator[None]:
     version = "v1" if "MutatingAdmissionPolicy" in kubectl("get", "--raw", f"/apis/{GROUP}/v1") else "v1beta1"
     with _apply_policy(namespace, "MutatingAdmissionPolicy", version, policy, {}):
         yield
@@ -72,7 +72,7 @@ def _apply_mutating_policy(namespace: str, policy: Object) -> t.Iterator[None]:
 @contextlib.contextmanager
 def reject_pods(
     namespace: str, condition: str, operation: str = "CREATE", resource: str = "pods"
-) -> t.Iterator[None]:
+) -> Iterator[None]:
     """Reject the requests that meet the CEL condition during the block. The effect starts within a second."""
     policy = {
         "matchConstraints": _match_pods(namespace, operation, resource),
@@ -91,9 +91,7 @@ def _match_pods(namespace: str, operation: str, resource: str) -> Object:
 
 
 @contextlib.contextmanager
-def _apply_policy(
-    namespace: str, kind: str, version: str, policy: Object, binding: Object
-) -> t.Iterator[None]:
+def _apply_policy(namespace: str, kind: str, version: str, policy: Object, binding: Object) -> Iterator[None]:
     name = f"{namespace}-{uuid.uuid4().hex[:6]}"
     specs = {kind: {"failurePolicy": "Fail", **policy}, f"{kind}Binding": {"policyName": name, **binding}}
     try:

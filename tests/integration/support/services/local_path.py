@@ -10,6 +10,7 @@ import os
 import pathlib
 import shutil
 import typing as t
+from collections.abc import Iterator
 
 from testbed import cleanup, topology
 from testbed.processes import run_command
@@ -61,7 +62,7 @@ class SmallDisks(t.NamedTuple):
 
 
 @contextlib.contextmanager
-def small_disks(cluster: Cluster, size_mib: int = 1024) -> t.Iterator[SmallDisks]:
+def small_disks(cluster: Cluster, size_mib: int = 1024) -> Iterator[SmallDisks]:
     """Yield a StorageClass like ``local-path`` that puts the namespace's volumes on disks of this size.
 
     Stopping a node unmounts that node's disk, and starting the node does not mount the disk again.

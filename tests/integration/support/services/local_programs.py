@@ -9,7 +9,7 @@ import os
 import pathlib
 import socket
 import subprocess
-import typing as t
+from collections.abc import Iterator
 
 import urllib3
 
@@ -20,7 +20,7 @@ LOOPBACK = "127.0.0.1"
 
 
 @contextlib.contextmanager
-def run_program(name: str, command: list[str], ready_url: str, folder: pathlib.Path) -> t.Iterator[None]:
+def run_program(name: str, command: list[str], ready_url: str, folder: pathlib.Path) -> Iterator[None]:
     """Start a program in the folder, and wait until the URL responds. Kill the program after the block."""
     log_file = folder / f"{name}.log"
     env = {**os.environ, "KUBECONFIG": str(paths.ADMIN_KUBECONFIG)}
@@ -45,7 +45,7 @@ def run_program(name: str, command: list[str], ready_url: str, folder: pathlib.P
 @contextlib.contextmanager
 def run_server(
     name: str, command: list[str], folder: pathlib.Path, ready_path: str = "/-/ready"
-) -> t.Iterator[str]:
+) -> Iterator[str]:
     """Run a program that has Prometheus's flag ``--web.listen-address``, and yield its address."""
     address = f"{LOOPBACK}:{find_free_port()}"
     with run_program(

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import contextlib
-import typing as t
+from collections.abc import Iterator
 
 from tests.integration.support.cluster import kubectl
 from tests.integration.support.eventually import wait_until
@@ -18,7 +18,7 @@ SIDECAR = (
 
 
 @contextlib.contextmanager
-def inject_sidecars(namespace: str, allows_opt_out: bool = False) -> t.Iterator[None]:
+def inject_sidecars(namespace: str, allows_opt_out: bool = False) -> Iterator[None]:
     """Add a container that never exits to the namespace's new pods during the block."""
     has_not_opted_out = {"key": "sidecar.istio.io/inject", "operator": "NotIn", "values": ["false"]}
     mutation = {"patchType": "ApplyConfiguration", "applyConfiguration": {"expression": SIDECAR}}

@@ -57,7 +57,7 @@ def install_operator_crds() -> None:
     kubectl("wait", "--for=condition=Established", "-f", str(crds))
 
 
-def run_prometheus_operator(folder: pathlib.Path, *namespaces: str) -> t.ContextManager[str]:
+def run_prometheus_operator(folder: pathlib.Path, *namespaces: str) -> contextlib.AbstractContextManager[str]:
     """Return a context in which the Prometheus Operator runs on the host, and watches these namespaces."""
     install_operator_crds()
     with packages.lock_cache("prometheus-operator"):

@@ -15,6 +15,7 @@ import signal
 import subprocess
 import threading
 import typing as t
+from collections.abc import Callable, Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from cryptography.hazmat.primitives import ciphers, poly1305
@@ -110,7 +111,7 @@ class S3:
         self._set_endpoints([self._pod_ip], PORT, lambda status: status in (200, 403))
 
     @contextlib.contextmanager
-    def refuse_connections(self) -> t.Iterator[None]:
+    def refuse_connections(self) -> Iterator[None]:
         """Remove the Service's endpoints during the block, so that new connections are refused."""
         self._set_endpoints([], PORT, lambda status: status == 0)
         yield
@@ -121,7 +122,7 @@ class S3:
         return reset_port_connections(self.cluster, NAME, PORT)
 
     @contextlib.contextmanager
-    def fail_requests(self) -> t.Iterator[None]:
+    def fail_requests(self) -> Iterator[None]:
         """Respond to every request with HTTP 500 during the block."""
         server = _Server((read_node_ip(), 0), _InternalErrorHandler)
         threading.Thread(target=server.serve_forever, daemon=True).start()
@@ -134,7 +135,7 @@ class S3:
             server.server_close()
 
     @contextlib.contextmanager
-    def route_through_gateway(self) -> t.Iterator[Gateway]:
+    def route_through_gateway(self) -> Iterator[Gateway]:
         """Send all requests through a gateway that can deny deletions, during the block."""
         with Gateway(read_node_ip(), (self._pod_ip, PORT), (ACCESS_KEY, SECRET_KEY)) as gateway:
             threading.Thread(target=gateway.serve_forever, daemon=True).start()
@@ -199,7 +200,7 @@ class S3:
         os.kill(max(list_pod_pids(self.cluster, NAME), key=read_start_time), signal.SIGHUP)
 
     def _set_endpoints(
-        self, addresses: list[str], port: int, is_expected_status: t.Callable[[int], bool]
+        self, addresses: list[str], port: int, is_expected_status: Callable[[int], bool]
     ) -> None:
         endpoint_slice: Object = {
             "apiVersion": "discovery.k8s.io/v1",

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import json
-import typing as t
+from collections.abc import Iterator, Mapping
 
 from tests.integration.support.cluster import Cluster, Object, kubectl
 
@@ -14,7 +14,7 @@ TRANSIENT_SNAPSHOT_ERROR = "SnapshotCreationPerVolumeRateExceeded"
 
 
 def apply_storage_class(
-    name: str, parameters: t.Mapping[str, str], binding_mode: str = "WaitForFirstConsumer"
+    name: str, parameters: Mapping[str, str], binding_mode: str = "WaitForFirstConsumer"
 ) -> None:
     """Create a StorageClass of the testbed's CSI driver, unless it exists."""
     storage_class = {
@@ -33,7 +33,7 @@ def apply_storage_class(
 @contextlib.contextmanager
 def slow_storage_class(
     cluster: Cluster, binding_mode: str = "WaitForFirstConsumer", **parameters: str
-) -> t.Iterator[Object]:
+) -> Iterator[Object]:
     """Create a StorageClass for one test, and yield the variables with which ``deploy`` uses it.
 
     The snapshot parameters are in the StorageClass too, so the test needs no VolumeSnapshotClass that other

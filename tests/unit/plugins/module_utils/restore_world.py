@@ -13,7 +13,7 @@ The safety invariants of a restore are asserted at every tick.
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
@@ -262,7 +262,7 @@ class World:
             handler(action)
         return handler is not None
 
-    def list_copy_steps(self, ordinals: t.Sequence[int]) -> t.Iterator[t.Callable[[], None]]:
+    def list_copy_steps(self, ordinals: Sequence[int]) -> Iterator[Callable[[], None]]:
         """Yield one function for each API write of a RestoreVolumes action."""
         for ordinal in ordinals:
             name, volume = (

@@ -20,6 +20,7 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 
@@ -130,7 +131,7 @@ class World:
         self,
         groups: int = 1,
         first_ordinal: int = 0,
-        leaders: t.Sequence[int] = (1, 2, 3),
+        leaders: Sequence[int] = (1, 2, 3),
         write_rate: int = 10,
     ) -> None:
         self.now, self.first_ordinal, self.write_rate = 0, first_ordinal, write_rate

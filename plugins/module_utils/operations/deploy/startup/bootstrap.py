@@ -22,6 +22,7 @@ from __future__ import annotations
 
 import copy
 import typing as t
+from collections.abc import Iterable, Sequence
 
 from ....base.aliases import Object
 from ....cluster import members
@@ -142,7 +143,7 @@ def _has_raft_data(member: Member) -> bool:
     return any(view.voters for view in (member.raft or {}).values())
 
 
-def _find_needless_cluster(earlier: t.Sequence[Member], newest: Member) -> RestartEmpty | None:
+def _find_needless_cluster(earlier: Sequence[Member], newest: Member) -> RestartEmpty | None:
     """Return the action for a newest member that has formed a second cluster without any client's write."""
     own = (newest.raft or {}).values()
     others = [view for member in earlier for view in (member.raft or {}).values()]
@@ -155,7 +156,7 @@ def _find_needless_cluster(earlier: t.Sequence[Member], newest: Member) -> Resta
     return None
 
 
-def _is_join_deadlocked(earlier: t.Sequence[Member], newest: Member, now: float) -> bool:
+def _is_join_deadlocked(earlier: Sequence[Member], newest: Member, now: float) -> bool:
     """Return whether the newest member's interrupted raft join can never finish.
 
     That is the case if the earlier members need the newest member for a quorum, but the newest member keeps
@@ -194,7 +195,7 @@ def _find_first_health_problem(observation: Observation, health: Health) -> Reas
     return next(iter(reasons), None)
 
 
-def _needs_unstarted_members_for_quorum(started: t.Sequence[Member], group: GroupHealth) -> bool:
+def _needs_unstarted_members_for_quorum(started: Sequence[Member], group: GroupHealth) -> bool:
     """Return whether the raft group cannot reach a quorum until more members are started.
 
     This applies only if every started member is already a voter of the group. It happens on RobustMQ 0.1 and
@@ -230,7 +231,7 @@ def _find_unfinished_join(observation: Observation, health: Health, problem: Rea
 
 
 def build_bootstrapping_statefulset(
-    desired: Object, current: Object | None, pvcs_with_data: t.Iterable[str] = ()
+    desired: Object, current: Object | None, pvcs_with_data: Iterable[str] = ()
 ) -> Object:
     """Return the StatefulSet to write during the bootstrap, scaled to the members started so far."""
     statefulset = copy.deepcopy(desired)

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import contextlib
 import shlex
-import typing as t
+from collections.abc import Mapping
 from dataclasses import replace
 
 from ....base.aliases import Object, Options
@@ -294,7 +294,7 @@ def _build_orphaned_pods_error(cluster: ClusterSpec, facts: DeployFacts, fields:
 
 
 def is_scaled_in_with_volumes_intact(
-    cluster: ClusterSpec, statefulset: Object | None, pvcs: t.Mapping[str, Object]
+    cluster: ClusterSpec, statefulset: Object | None, pvcs: Mapping[str, Object]
 ) -> bool:
     """Return whether the StatefulSet was scaled in while all member volumes still exist.
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable, Sequence
 
 from ....base.aliases import Object
 from ....cluster import names
@@ -18,12 +18,12 @@ from ....server.profiles import find_server_container
 CREATED_TOGETHER_SECONDS = 3
 
 
-def are_pvcs_untouched_by_server(pvcs: t.Iterable[Object], pods: t.Sequence[Object]) -> bool:
+def are_pvcs_untouched_by_server(pvcs: Iterable[Object], pods: Sequence[Object]) -> bool:
     """Return True only if it is certain that no RobustMQ server has ever run on these PVCs."""
     return all(_is_pvc_untouched_by_server(pvc, find_pod_that_mounts_pvc(pvc, pods)) for pvc in pvcs)
 
 
-def find_pod_that_mounts_pvc(pvc: Object, pods: t.Iterable[Object]) -> Object | None:
+def find_pod_that_mounts_pvc(pvc: Object, pods: Iterable[Object]) -> Object | None:
     """Return the pod that mounts the PVC, if there is one."""
     for pod in pods:
         mounted = (volume.get("persistentVolumeClaim", {}) for volume in pod["spec"].get("volumes") or ())

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import dataclasses
-import typing as t
+from collections.abc import Iterable, Sequence
 
 from ....base.aliases import Log, Object
 from ....base.errors import PcError, Unreachable, end_sentence
@@ -28,7 +28,7 @@ PULL_TIMEOUT_SECONDS = 300.0
 
 
 def pull_on_destinations(
-    ctx: ModuleContext, statefulset: Object, image: str, nodes: t.Sequence[str], warn: Log
+    ctx: ModuleContext, statefulset: Object, image: str, nodes: Sequence[str], warn: Log
 ) -> dict[str, float]:
     """Pull the image on the first of these nodes, and return each pull's seconds; none after a warning.
 
@@ -83,7 +83,7 @@ class MovePreparation:
         return NodeChanges(frozenset(move.ordinal for move in moves), movable_ordinals, costs)
 
     def prepare_moves(
-        self, statefulset: Object, layout: NodeLayout, moves: t.Sequence[MemberMove]
+        self, statefulset: Object, layout: NodeLayout, moves: Sequence[MemberMove]
     ) -> MoveCosts:
         """Pull the image on the destinations and return the costs of a move. Check mode writes nothing.
 
@@ -96,7 +96,7 @@ class MovePreparation:
         return self._estimate_costs(layout, moves, pull_seconds)
 
     def _estimate_costs(
-        self, layout: NodeLayout, moves: t.Sequence[MemberMove], pull_seconds: float = 0.0
+        self, layout: NodeLayout, moves: Sequence[MemberMove], pull_seconds: float = 0.0
     ) -> MoveCosts:
         """Return the costs of the slowest move. Without moves, assume the worst for an unforeseen move."""
         if not moves or any(node_changes.needs_detach(layout, move) for move in moves):
@@ -115,7 +115,7 @@ class MovePreparation:
         return dataclasses.replace(costs, downtime_ms=start_ms)
 
     def _pull_image(
-        self, statefulset: Object, image: str, layout: NodeLayout, moves: t.Iterable[MemberMove]
+        self, statefulset: Object, image: str, layout: NodeLayout, moves: Iterable[MemberMove]
     ) -> float:
         """Pull the image on the destinations. Return how long a pull takes if a destination is left out."""
         pods = [member.pod for member in self._observation.members if member.pod and member.pod.ready]

@@ -9,6 +9,7 @@ which takes a minute or more on some clouds.
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable
 
 from ....base.aliases import Object
 from ....cluster import members, scheduling
@@ -122,7 +123,7 @@ def should_keep_volumes_mounted(layout: NodeLayout, observation: Observation) ->
     )
 
 
-def needs_mounted_volumes(before_restart: t.Iterable[Member], observation: Observation) -> bool:
+def needs_mounted_volumes(before_restart: Iterable[Member], observation: Observation) -> bool:
     """Return whether one of these members has no running new pod yet, and none of them has left its node."""
     is_waiting = False
     for old in before_restart:

@@ -10,7 +10,7 @@ Changing the image in the running pod would avoid that wait only for a new image
 from __future__ import annotations
 
 import time
-import typing as t
+from collections.abc import Container, Iterable, Iterator
 
 from ....base.aliases import Object
 from ....base.errors import InvalidObject, TimedOut, Unreachable
@@ -44,7 +44,7 @@ def can_keep_volumes_mounted(ctx: ModuleContext, observation: Observation) -> bo
     return True
 
 
-def _build_pods(ctx: ModuleContext, statefulset: Object, members: t.Iterable[Member]) -> t.Iterator[Object]:
+def _build_pods(ctx: ModuleContext, statefulset: Object, members: Iterable[Member]) -> Iterator[Object]:
     for member in members:
         if member.pod and member.pvc:
             settings = move_pods.HelperPod(
@@ -67,7 +67,7 @@ class VolumeKeeper:
         is_usable = time.monotonic() - self._created_at < USABLE_SECONDS
         return frozenset(member.ordinal for member in self._members if is_usable)
 
-    def mount(self, observation: Observation, ordinals: t.Container[int]) -> bool:
+    def mount(self, observation: Observation, ordinals: Container[int]) -> bool:
         """Mount these members' volumes in helper pods. Log a warning and return False if that fails."""
         ctx = self._ctx
         self.release()

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import typing as t
+from collections.abc import Callable, Sequence
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backups import restic
@@ -38,12 +39,12 @@ class FakeJobRunner:
         self.args: list[str] = []
 
     def run_or_raise(
-        self, task: DataMoverTask, _format_progress: t.Callable[[str], str] | None = None
+        self, task: DataMoverTask, _format_progress: Callable[[str], str] | None = None
     ) -> JobResult:
         self.args += task.args
         return JobResult(0, self.output)
 
-    def run_steps_or_raise(self, tasks: t.Sequence[DataMoverTask], _format_progress=None) -> list[str]:
+    def run_steps_or_raise(self, tasks: Sequence[DataMoverTask], _format_progress=None) -> list[str]:
         self.args += (arg for task in tasks for arg in task.args)
         return [self.output if task.program == "restic" else "[\n]" for task in tasks]
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import hashlib
 import json
-import typing as t
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from types import SimpleNamespace
 
@@ -38,10 +38,10 @@ def compute_id(snapshot: str) -> str:
 class Repository:
     """Answers like restic for a repository whose snapshots are named "BACKUP KIND"."""
 
-    protected: t.Collection[str] = ()
+    protected: Collection[str] = ()
     denied_exit_code: int = 0  # restic 0.18 exits with 0 after a denied forget, and 0.19 with 3
     # By the end of the Job's name: the result or error to use, after the command has had its effect.
-    outcomes: t.Mapping[str, JobResult | Exception] = field(default_factory=dict)
+    outcomes: Mapping[str, JobResult | Exception] = field(default_factory=dict)
     snapshots: set[str] = field(default_factory=lambda: set(ALL_SNAPSHOTS))
     commands: list[tuple[str, ...]] = field(default_factory=list)
 
@@ -71,7 +71,7 @@ class Repository:
 
     run_or_raise = run
 
-    def run_steps_or_raise(self, tasks: t.Sequence[DataMoverTask]) -> list[str]:
+    def run_steps_or_raise(self, tasks: Sequence[DataMoverTask]) -> list[str]:
         logs = []
         for task in tasks:
             # The outcomes name a step as they would name its own Job.

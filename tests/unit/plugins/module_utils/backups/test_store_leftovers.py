@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import typing as t
+from collections.abc import Callable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backups import manifests, snapshot
@@ -247,7 +248,7 @@ def clear_data(config_map: Object) -> None:
     ],
 )
 def test_tampered_configmap_never_makes_a_finished_backups_snapshot_a_leftover(
-    change: t.Callable[[Object], None], has_annotation: bool, signing_keys: SigningKeys | None
+    change: Callable[[Object], None], has_annotation: bool, signing_keys: SigningKeys | None
 ) -> None:
     config_map = build_finished_config_map()
     kept = [

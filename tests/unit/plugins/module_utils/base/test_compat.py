@@ -11,6 +11,7 @@ import pathlib
 import sys
 import sysconfig
 import typing as t
+from collections.abc import Callable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base import compat
@@ -33,7 +34,7 @@ PLUGIN_KUBECONFIG = {
 }
 
 # the module that cannot be imported, a call that needs it, the command that installs it
-CASES: list[tuple[str, t.Callable[[], t.Any], str]] = [
+CASES: list[tuple[str, Callable[[], t.Any], str]] = [
     (
         "kubernetes",
         lambda: connections.open_connection({"kubeconfig": PLUGIN_KUBECONFIG}),
@@ -71,7 +72,7 @@ def hide_module(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.parametrize("name, call, command", CASES, ids=[c[0].partition(".")[0] for c in CASES])
 def test_a_missing_library_is_reported_with_its_install_command(
-    name: str, call: t.Callable[[], t.Any], command: str, monkeypatch: pytest.MonkeyPatch
+    name: str, call: Callable[[], t.Any], command: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     hide_module(name, monkeypatch)
     with pytest.raises(MissingLibrary) as caught:

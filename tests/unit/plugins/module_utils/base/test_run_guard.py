@@ -15,6 +15,7 @@ import pathlib
 import threading
 import time
 import typing as t
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import urlsplit
@@ -74,7 +75,7 @@ class ApiServer(ThreadingHTTPServer):
             SET: {"metadata": metadata, "spec": {"replicas": 3, "template": {}}},
         }
         self.writes: list[str] = []
-        self.after_write: t.Callable[[], None] = lambda: None
+        self.after_write: Callable[[], None] = lambda: None
 
     def answer(self, method: str, url: str, body: bytes) -> tuple[int, bytes]:
         key = urlsplit(url).path.rpartition("/namespaces/ns/")[2]
@@ -120,10 +121,10 @@ class Run(t.NamedTuple):
 
     ctx: ModuleContext
     server: ApiServer
-    kill: t.Callable[[], None]
+    kill: Callable[[], None]
 
     @contextlib.contextmanager
-    def hold_lease(self) -> t.Iterator[lease.Lease]:
+    def hold_lease(self) -> Iterator[lease.Lease]:
         with ClusterLock(self.ctx, "test") as lock:
             lock.acquire()
             self.server.writes.clear()
@@ -131,7 +132,7 @@ class Run(t.NamedTuple):
 
 
 @pytest.fixture
-def run(tmp_path: pathlib.Path) -> t.Iterator[Run]:
+def run(tmp_path: pathlib.Path) -> Iterator[Run]:
     params = {"namespace": "ns", "name": "pc", "step_timeout": 5, "receipt_dest": ""}
     ctx = ModuleContext({**params, "progress_file": str(tmp_path / "lines")}, check_mode=False)
     with ApiServer() as server, (tmp_path / f"lines{PROGRESS_LOCK_SUFFIX}").open("wb") as lock:
@@ -146,7 +147,7 @@ def run(tmp_path: pathlib.Path) -> t.Iterator[Run]:
 
 
 @pytest.fixture(params=["abandoned", "lease_lost"])
-def stop_code(request: pytest.FixtureRequest, run: Run) -> t.Iterator[str]:
+def stop_code(request: pytest.FixtureRequest, run: Run) -> Iterator[str]:
     """Stop a run that has the Lease, and yield the reason code that it must report."""
     with run.hold_lease() as held:
         if request.param == "abandoned":
@@ -161,7 +162,7 @@ def raise_outage() -> None:
     raise Unreachable("The API server is down.")
 
 
-WRITES: dict[str, t.Callable[[Kube], object]] = {
+WRITES: dict[str, Callable[[Kube], object]] = {
     "apply": lambda kube: kube.apply(POD),
     "create": lambda kube: kube.create(POD),
     "merge_patch": lambda kube: kube.merge_patch("Pod", "ns", "helper", {}),
@@ -172,7 +173,7 @@ WRITES: dict[str, t.Callable[[Kube], object]] = {
         kube, "ns", "pc-0", PROFILE, GrpcCall("/a/Join", b"")
     ),
 }
-WAITS: dict[str, t.Callable[[Kube], object]] = {
+WAITS: dict[str, Callable[[Kube], object]] = {
     "poll_until_timeout": lambda _kube: list(wait.poll_until_timeout(5, 0)),
     "Waiter.poll": lambda _kube: list(wait.Waiter(5).poll(1)),
     "Waiter.retry": lambda _kube: wait.Waiter(5).retry(raise_outage),
@@ -278,7 +279,7 @@ class Loop(LoopOperation[int]):
     name = title = "test"
     options = Timing()
     final_action_types = ()
-    kill: t.Callable[[], None]
+    kill: Callable[[], None]
 
     def plan(self) -> Plan:
         return Plan(True, {})

@@ -13,6 +13,7 @@ import json
 import os
 import random
 import typing as t
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 
 import pytest
@@ -209,7 +210,7 @@ STATUS: Object = {
     "seconds_remaining": 3,
     "error": {"message": "m"},
 }
-DOCUMENTS: t.Mapping[str, t.Any] = {
+DOCUMENTS: Mapping[str, t.Any] = {
     "manifest": MANIFEST,
     "all volumes": ALL_VOLUMES,
     "journal": JOURNAL,
@@ -256,13 +257,13 @@ def read_raft_status(content: bytes) -> None:
             metrics.parse_raft_status_reply(PROFILES["contract"], 200, {}, body)
 
 
-def adapt_text_parser(read: t.Callable[[str], object]) -> t.Callable[[bytes], object]:
+def adapt_text_parser(read: Callable[[str], object]) -> Callable[[bytes], object]:
     return lambda content: read(content.decode(errors="replace"))
 
 
 def adapt_config_map_parser(
-    read: t.Callable[[Object], object], name: str, key: str
-) -> t.Callable[[bytes], object]:
+    read: Callable[[Object], object], name: str, key: str
+) -> Callable[[bytes], object]:
     meta = {"name": name, "namespace": "ns"}
     return adapt_text_parser(
         lambda content: read({"metadata": meta, "data": {key: content, "uid": "u", "managers": "[]"}})
@@ -272,7 +273,7 @@ def adapt_config_map_parser(
 class Reader(t.NamedTuple):
     """A parser, the name of the document that it reads, and the errors that it may raise."""
 
-    read: t.Callable[[bytes], object]
+    read: Callable[[bytes], object]
     document: str
     allowed_errors: tuple[type[Exception], ...] = ()
 
@@ -379,7 +380,7 @@ ODD_VALUES = [
 ]
 
 
-def list_positions(content: t.Any) -> t.Iterator[tuple[t.Any, t.Any]]:
+def list_positions(content: t.Any) -> Iterator[tuple[t.Any, t.Any]]:
     """Yield the container and the key or index of every value in a document."""
     for key in (
         list(content)

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import typing as t
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 import pytest
@@ -34,7 +35,7 @@ class Sample:
     kind: t.Annotated[str, Key("class")] = ""
     ratio: t.Annotated[float, between(0, 1)] = 0.5
     limit: int | str | None = None
-    pairs: t.Mapping[int, Pair] = field(default_factory=dict)
+    pairs: Mapping[int, Pair] = field(default_factory=dict)
     indexes: tuple[dict[str, int], ...] = ()
 
 

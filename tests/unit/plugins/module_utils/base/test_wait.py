@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Callable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Unreachable
@@ -31,7 +31,7 @@ class FakeClock:
 
 
 def run_wait(
-    state_at: t.Callable[[float], str], stable: float, timeout: float, stuck_timeout: float = 5.0
+    state_at: Callable[[float], str], stable: float, timeout: float, stuck_timeout: float = 5.0
 ) -> tuple[bool, bool, float]:
     """Wait for a stable state. ``state_at`` returns "good", "bad" or "stuck" for each moment."""
     fake = FakeClock()
@@ -46,7 +46,7 @@ def run_wait(
     return outcome.is_stable, outcome.gave_up, outcome.elapsed_seconds
 
 
-CASES: list[tuple[str, t.Callable[[float], str], float, float, tuple[bool, bool, float]]] = [
+CASES: list[tuple[str, Callable[[float], str], float, float, tuple[bool, bool, float]]] = [
     ("good immediately", lambda now: "good", 0, 0, (True, False, 0)),
     ("bad with a zero timeout", lambda now: "bad", 0, 0, (False, False, 0)),
     ("good after a while", lambda now: "good" if now >= 3 else "bad", 0, 10, (True, False, 3)),
@@ -75,7 +75,7 @@ CASES: list[tuple[str, t.Callable[[float], str], float, float, tuple[bool, bool,
     "state_at, stable, timeout, result", [c[1:] for c in CASES], ids=[c[0] for c in CASES]
 )
 def test_wait_until_stable_ends_when_the_state_is_stable_or_stuck_or_at_the_timeout(
-    state_at: t.Callable[[float], str], stable: float, timeout: float, result: tuple[bool, bool, float]
+    state_at: Callable[[float], str], stable: float, timeout: float, result: tuple[bool, bool, float]
 ) -> None:
     assert run_wait(state_at, stable, timeout) == pytest.approx(result)
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
+from collections.abc import Mapping
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
@@ -59,7 +60,7 @@ def build_purged_log_view(i: int, **overrides: t.Any) -> RaftGroupView:
 
 
 def build_compared_members(
-    snapshot_contents: str, comparisons: t.Mapping[int, RecordComparison] | None, **third: t.Any
+    snapshot_contents: str, comparisons: Mapping[int, RecordComparison] | None, **third: t.Any
 ) -> Observation:
     """Return an observation of three members. ``third`` overrides fields of the last member's raft view."""
     members = [
@@ -144,7 +145,7 @@ HEALTH_CASES = [
 )
 def test_differing_records_always_fail_health_but_unverified_records_fail_only_the_strict_check(
     snapshot_contents: str,
-    comparisons: t.Mapping[int, RecordComparison] | None,
+    comparisons: Mapping[int, RecordComparison] | None,
     third: dict[str, t.Any],
     strict_codes: dict[str, int],
     status_codes: dict[str, int],
@@ -380,7 +381,7 @@ SEPARATE_CLUSTER_CASES = [
     ids=[c[0] for c in SEPARATE_CLUSTER_CASES],
 )
 def test_members_in_separate_raft_clusters_report_split_brain_or_founded_apart_if_all_are_empty(
-    raft: t.Mapping[int, RaftGroupView], comparisons: t.Mapping[int, RecordComparison] | None, code: str
+    raft: Mapping[int, RaftGroupView], comparisons: Mapping[int, RecordComparison] | None, code: str
 ) -> None:
     members = [build_observed_member(i, {"metadata_0": raft_view}) for i, raft_view in raft.items()]
     state = dataclasses.replace(build_cluster_observation(members), content_comparisons=comparisons)
@@ -422,7 +423,7 @@ CONTENT_COLUMN_CASES = [
     ids=[c[0] for c in CONTENT_COLUMN_CASES],
 )
 def test_content_column_of_status_shows_how_each_member_differs(
-    comparisons: t.Mapping[int, RecordComparison] | None, third: dict[str, t.Any], cells: list[str]
+    comparisons: Mapping[int, RecordComparison] | None, third: dict[str, t.Any], cells: list[str]
 ) -> None:
     logs = UNPURGED_LOG if "purged" in third else {}
     members = [

@@ -12,6 +12,7 @@ import json
 import pathlib
 import re
 import typing as t
+from collections.abc import Iterable, Mapping
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
@@ -93,7 +94,7 @@ def build_volume_usage(free: int = 900, inodes_free: int = 990) -> VolumeUsage:
 
 
 def build_observed_member(
-    ordinal: int, raft: t.Mapping[str, RaftGroupView] | None, ready: bool = True
+    ordinal: int, raft: Mapping[str, RaftGroupView] | None, ready: bool = True
 ) -> Member:
     return Member(
         ordinal,
@@ -107,7 +108,7 @@ def build_observed_member(
     )
 
 
-def build_cluster_observation(members: t.Iterable[Member]) -> Observation:
+def build_cluster_observation(members: Iterable[Member]) -> Observation:
     all_members = tuple(members)
     return Observation(
         timestamp=0.0,

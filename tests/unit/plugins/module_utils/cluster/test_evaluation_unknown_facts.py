@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
+from collections.abc import Callable
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
     evaluate_health,
@@ -24,7 +25,7 @@ from hypothesis import strategies as st
 
 from .test_evaluation import LIMITS, build_cluster_observation, build_observed_member, build_raft_group_view
 
-FactRemoval = t.Callable[[Member, str], Member]  # removes a fact from a member; the string names a raft group
+FactRemoval = Callable[[Member, str], Member]  # removes a fact from a member; the string names a raft group
 NOT_PROBED = ProbeResult(None)
 
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
+from collections.abc import Callable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
@@ -37,7 +38,7 @@ from .test_evaluation import (
     get_reason_codes,
 )
 
-Change = t.Callable[[Observation], Observation]
+Change = Callable[[Observation], Observation]
 CONNECTION_REFUSED = ProbeResult(False, "port_closed", "connection refused")
 
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import re
 import typing as t
+from collections.abc import Iterator, Mapping
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.aliases import Object
@@ -37,7 +38,7 @@ class FakeNodeApi:
 
     def iter_pages(
         self, _kind: str, label_selector: str = "", first_page_size: int = PAGE_SIZE
-    ) -> t.Iterator[ObjectList]:
+    ) -> Iterator[ObjectList]:
         nodes, size = list(self.by_name.values()), first_page_size
         for key, values in re.findall(r"([^,= ]+)(?:=| in \()([^,)]+)", label_selector):
             nodes = [node for node in nodes if node["metadata"]["labels"][key] == values]
@@ -84,7 +85,7 @@ def test_destination_node_for_a_member_is_found_without_listing_every_node(
     nodes_read = node_search.read_nodes_for_moves(kube, [request], [place])
     assert kube.listed_count <= PAGE_SIZE + node_search.SMALL_PAGE_SIZE
 
-    def list_destinations(nodes: t.Mapping[str, Object]) -> set[str]:
+    def list_destinations(nodes: Mapping[str, Object]) -> set[str]:
         lost = {name for name, node in nodes.items() if place in (name, scheduling.get_zone(node))}
         (move,) = drain.plan_member_moves(drain.NodeLayout(nodes, pods, {0: volume}), lost)
         return set(move.to)

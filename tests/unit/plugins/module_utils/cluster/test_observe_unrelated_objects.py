@@ -8,6 +8,7 @@ import copy
 import json
 import time
 import typing as t
+from collections.abc import Callable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
@@ -141,7 +142,7 @@ def observe_health(api: FakeNamespaceApi) -> Health:
     return evaluate_health(Observer(t.cast(t.Any, api), "ns", NAME, PROFILE).observe(), LIMITS)
 
 
-Neighbour = t.Callable[[FakeNamespaceApi], None]
+Neighbour = Callable[[FakeNamespaceApi], None]
 
 
 def add_objects(kind: str, *objects: Object) -> Neighbour:

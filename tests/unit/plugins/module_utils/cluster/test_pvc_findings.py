@@ -8,6 +8,7 @@ import copy
 import json
 import time
 import typing as t
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from types import SimpleNamespace
 
@@ -148,7 +149,7 @@ class FakeApi:
         raise Unreachable("connection refused")
 
 
-def collect_reasons(api: FakeApi) -> tuple[t.Sequence[Reason], t.Sequence[Reason]]:
+def collect_reasons(api: FakeApi) -> tuple[Sequence[Reason], Sequence[Reason]]:
     """Return the reasons of the health evaluation and the reasons of ``pc_pvc_check``."""
     kube = t.cast(t.Any, api)
     observation = Observer(kube, "ns", "pc", PROFILES["contract"]).observe()
@@ -158,26 +159,26 @@ def collect_reasons(api: FakeApi) -> tuple[t.Sequence[Reason], t.Sequence[Reason
     ).reasons
 
 
-def get_pvc_codes(reasons: t.Sequence[Reason]) -> set[str]:
+def get_pvc_codes(reasons: Sequence[Reason]) -> set[str]:
     assert all(r.member == 0 and r.pvc == PVC_NAME for r in reasons if r.pvc)
     return {r.code for r in reasons if r.pvc}
 
 
-def with_pvc_fields(part: str, **fields: t.Any) -> t.Callable[[FakeApi], None]:
+def with_pvc_fields(part: str, **fields: t.Any) -> Callable[[FakeApi], None]:
     """Return a change that replaces fields of the PVC."""
     return lambda api: api.pvc[part].update(fields)
 
 
-def with_condition(kind: str) -> t.Callable[[FakeApi], None]:
+def with_condition(kind: str) -> Callable[[FakeApi], None]:
     return with_pvc_fields("status", conditions=[{"type": kind, "status": "True", "message": "words"}])
 
 
-def with_usage(**fields: t.Any) -> t.Callable[[FakeApi], None]:
+def with_usage(**fields: t.Any) -> Callable[[FakeApi], None]:
     """Return a change that replaces fields of the kubelet's volume statistics."""
     return lambda api: api.usage.update(fields)
 
 
-def with_record(uid: str, volume: str, name: str = PVC_NAME) -> t.Callable[[FakeApi], None]:
+def with_record(uid: str, volume: str, name: str = PVC_NAME) -> Callable[[FakeApi], None]:
     """Return a change that records this PVC UID and volume in the StatefulSet's annotation."""
     return lambda api: api.statefulset["metadata"]["annotations"].update(
         {PVC_RECORD_ANNOTATION: json.dumps({name: [uid, volume]})}
@@ -186,7 +187,7 @@ def with_record(uid: str, volume: str, name: str = PVC_NAME) -> t.Callable[[Fake
 
 DELETED = {"deletionTimestamp": "2026-01-01T00:00:00Z"}
 LARGER = {"requests": {"storage": "2Gi"}}
-PVC_STATES: list[tuple[str, t.Callable[[FakeApi], None], set[str]]] = [
+PVC_STATES: list[tuple[str, Callable[[FakeApi], None], set[str]]] = [
     ("bound", with_pvc_fields("status"), set()),
     ("missing", lambda api: setattr(api, "pvc_exists", False), {"claim_missing"}),
     ("pending", with_pvc_fields("status", phase="Pending"), {"claim_pending"}),
@@ -232,7 +233,7 @@ PVC_STATES: list[tuple[str, t.Callable[[FakeApi], None], set[str]]] = [
 
 @pytest.mark.parametrize("change, expected", [c[1:] for c in PVC_STATES], ids=[c[0] for c in PVC_STATES])
 def test_status_and_pvc_check_report_the_same_codes_for_each_pvc_state(
-    change: t.Callable[[FakeApi], None], expected: set[str]
+    change: Callable[[FakeApi], None], expected: set[str]
 ) -> None:
     api = FakeApi()
     change(api)
@@ -243,7 +244,7 @@ def test_status_and_pvc_check_report_the_same_codes_for_each_pvc_state(
 
 @given(st.lists(st.sampled_from(PVC_STATES), min_size=2, max_size=5))
 def test_status_and_pvc_check_report_the_same_codes_for_a_pvc_with_several_faults(
-    faults: list[tuple[str, t.Callable[[FakeApi], None], set[str]]],
+    faults: list[tuple[str, Callable[[FakeApi], None], set[str]]],
 ) -> None:
     api = FakeApi()
     for _name, change, _codes in faults:
@@ -278,7 +279,7 @@ def test_pvc_created_by_an_unfinished_replacement_is_not_reported_as_unknown() -
     assert [get_pvc_codes(reasons) for reasons in collect_reasons(api)] == [set(), set()]
 
 
-WARNING_CASES: list[tuple[str, t.Callable[[FakeApi], None], list[str | None]]] = [
+WARNING_CASES: list[tuple[str, Callable[[FakeApi], None], list[str | None]]] = [
     ("matches the record", with_record("claim", "pv"), []),
     ("recreated for the same volume", with_record("before", "pv"), ["data-pc-0"]),
     (
@@ -293,7 +294,7 @@ WARNING_CASES: list[tuple[str, t.Callable[[FakeApi], None], list[str | None]]] =
     "change, expected_pvcs", [c[1:] for c in WARNING_CASES], ids=[c[0] for c in WARNING_CASES]
 )
 def test_status_and_pvc_check_both_warn_if_the_pvc_bindings_annotation_is_outdated_or_invalid(
-    change: t.Callable[[FakeApi], None], expected_pvcs: list[str | None]
+    change: Callable[[FakeApi], None], expected_pvcs: list[str | None]
 ) -> None:
     api = FakeApi()
     change(api)

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import copy
 import typing as t
+from collections.abc import Iterator
 from dataclasses import replace
 
 import pytest
@@ -205,7 +206,7 @@ class CordonedApi(FakeNamespaceApi):
         obj = super().get(kind, name)
         return {**obj, **build_node_object(name, **CORDONED)} if kind == "Node" and obj else obj
 
-    def iter_pages(self, _kind: str, **_options: t.Any) -> t.Iterator[ObjectList]:
+    def iter_pages(self, _kind: str, **_options: t.Any) -> Iterator[ObjectList]:
         yield ObjectList([build_node_object("node", **CORDONED)], "1")
 
 
@@ -238,7 +239,7 @@ class TaintedApi(FakeNamespaceApi):
     def get(self, kind: str, name: str, _namespace: str = "") -> Object | None:
         return self.NODE if kind == "Node" else super().get(kind, name)
 
-    def iter_pages(self, _kind: str, **_options: t.Any) -> t.Iterator[ObjectList]:
+    def iter_pages(self, _kind: str, **_options: t.Any) -> Iterator[ObjectList]:
         yield ObjectList([self.NODE], "1")
 
 

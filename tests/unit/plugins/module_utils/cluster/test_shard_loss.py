@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import shard_loss
@@ -28,7 +29,7 @@ def build_topic_shard(topic: str, *in_sync: int, **overrides: t.Any) -> Shard:
     return Shard(f"{topic}-0", topic, 0, in_sync[0], in_sync, in_sync)._replace(**overrides)
 
 
-def build_placement(only_shard: Shard, ends: t.Mapping[int, int] | None = None) -> ShardPlacement:
+def build_placement(only_shard: Shard, ends: Mapping[int, int] | None = None) -> ShardPlacement:
     """Return a placement of one shard.
 
     :param ends: the end offset by node id.

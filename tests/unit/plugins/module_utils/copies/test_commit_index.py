@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import typing as t
+from collections.abc import Mapping
 from dataclasses import replace
 
 import pytest
@@ -397,7 +398,7 @@ def test_volume_copy_is_valid_only_if_leader_term_and_voters_are_the_same_before
 ) -> None:
     before, after = observe_cluster(**views_before), observe_cluster(**views_after)
 
-    def summarize(views: t.Mapping[str, RaftGroupView]) -> dict[str, t.Any]:
+    def summarize(views: Mapping[str, RaftGroupView]) -> dict[str, t.Any]:
         return {name: (v.id, v.term, v.voters) for name, v in views.items()}
 
     if not commit_index.list_raft_changes_during_copy(before, after):

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import PcError
@@ -99,7 +100,7 @@ def test_pod_eviction_is_reported_with_the_kubelets_message() -> None:
 class FakeKube:
     """A fake API server with one Job, whose pod depends on the time. Each wait takes one second."""
 
-    def __init__(self, pod_at: t.Callable[[int], Object]) -> None:
+    def __init__(self, pod_at: Callable[[int], Object]) -> None:
         self.pod_at, self.seconds = pod_at, 0
 
     def create(self, obj: Object) -> Object:
@@ -125,7 +126,7 @@ class FakeKube:
 
 
 def run_until_failure(
-    pod_at: t.Callable[[int], Object], monkeypatch: pytest.MonkeyPatch
+    pod_at: Callable[[int], Object], monkeypatch: pytest.MonkeyPatch
 ) -> tuple[PcError, int, list[str]]:
     """Run a Job that fails, and return the error, the elapsed seconds and the logged lines."""
     cluster, lines = FakeKube(pod_at), list[str]()

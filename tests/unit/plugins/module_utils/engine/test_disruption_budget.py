@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import copy
 import typing as t
+from collections.abc import Iterator
 from dataclasses import replace
 from types import SimpleNamespace
 
@@ -111,7 +112,7 @@ def observe_fake_cluster(monkeypatch):
 
 
 @contextlib.contextmanager
-def hold_lock(ctx: t.Any, blocks_evictions: bool) -> t.Iterator[None]:
+def hold_lock(ctx: t.Any, blocks_evictions: bool) -> Iterator[None]:
     with ClusterLock(ctx, "restart") as cluster_lock:
         cluster_lock.acquire()
         cluster_lock.protect_members(blocks_evictions)

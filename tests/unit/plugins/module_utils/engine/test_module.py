@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import typing as t
+from collections.abc import Callable
 
 import pytest
 from ansible.module_utils.basic import AnsibleModule
@@ -24,7 +25,7 @@ CONFIG: Object = {
 
 
 def run_module(
-    capsys: pytest.CaptureFixture[str], work: t.Callable[[context.ModuleContext], Object], **options: t.Any
+    capsys: pytest.CaptureFixture[str], work: Callable[[context.ModuleContext], Object], **options: t.Any
 ) -> Object:
     with patch_module_args(options), pytest.raises(SystemExit):
         module.run(work, {})

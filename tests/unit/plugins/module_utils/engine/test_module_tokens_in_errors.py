@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import pathlib
 import typing as t
+from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler
 
 import pytest
@@ -26,7 +27,7 @@ from ..k8s.test_transport_reauthentication import (
 )
 
 TOKEN = "trout0123456789"  # matches none of the patterns by which the redactor recognises a secret
-Work = t.Callable[[ModuleContext], t.Any]
+Work = Callable[[ModuleContext], t.Any]
 
 
 def echo_in_status(request: BaseHTTPRequestHandler) -> None:
@@ -65,7 +66,7 @@ def test_an_unexpected_exception_has_a_reason_code_and_a_traceback_but_no_token(
     capsys: pytest.CaptureFixture[str],
     monkeypatch: pytest.MonkeyPatch,
     tmp_path: pathlib.Path,
-    user: t.Callable[[pathlib.Path], t.Any],
+    user: Callable[[pathlib.Path], t.Any],
 ) -> None:
     fail_json = module.Module.fail_json  # Ansible drops the traceback unless it is asked to show it
     monkeypatch.setattr(
@@ -93,7 +94,7 @@ def test_api_token_with_invalid_header_characters_is_rejected_without_showing_th
 @pytest.mark.parametrize("handler", [echo_in_status, echo_instead_of_http])
 @pytest.mark.parametrize("send_request", [read, proxy_get])
 def test_a_token_echoed_by_a_gateway_is_redacted_from_the_transport_error(
-    handler: t.Callable[[BaseHTTPRequestHandler], None], send_request: t.Callable[[t.Any], object]
+    handler: Callable[[BaseHTTPRequestHandler], None], send_request: Callable[[t.Any], object]
 ) -> None:
     with serve_responses(handler) as server, pytest.raises(PcError) as caught:
         send_request(type(server)({"host": server.host, "api_key": TOKEN}))

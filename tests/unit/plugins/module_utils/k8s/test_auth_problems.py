@@ -14,6 +14,7 @@ import socket
 import ssl
 import threading
 import typing as t
+from collections.abc import Iterator
 
 import pytest
 import yaml
@@ -326,7 +327,7 @@ def test_refused_connection_and_unresolvable_host_each_get_a_hint(monkeypatch: p
 
 
 @contextlib.contextmanager
-def serve_tls(signed: CertificateAndKey, folder: pathlib.Path) -> t.Iterator[tuple[str, str]]:
+def serve_tls(signed: CertificateAndKey, folder: pathlib.Path) -> Iterator[tuple[str, str]]:
     """Run a server that only completes the TLS handshake. Yield its URL and its certificate's path as CA."""
     (folder / "it").write_bytes(signed.cert + signed.key)
     (folder / "ca").write_bytes(signed.cert)

@@ -7,7 +7,7 @@ from __future__ import annotations
 import gzip
 import json
 import pathlib
-import typing as t
+from collections.abc import Callable, Iterator
 from http.server import BaseHTTPRequestHandler
 
 import pytest
@@ -32,7 +32,7 @@ from .http.test_transport import (
 
 
 @pytest.fixture
-def server(tmp_path: pathlib.Path) -> t.Iterator[RecordingApiServer]:
+def server(tmp_path: pathlib.Path) -> Iterator[RecordingApiServer]:
     """Yield a server whose CA has no key identifiers, which Python 3.13 would reject by default."""
     authority = Authority("old", is_old=True)
     (tmp_path / "ca").write_bytes(authority.pem)
@@ -116,7 +116,7 @@ SHUTTING_DOWN = respond_with_bytes(
 
 @pytest.mark.parametrize("act", [read, proxy_get, stream])
 def test_plain_text_throttling_is_retried_and_never_taken_for_a_members_reply(
-    act: t.Callable[[client.Kube], object],
+    act: Callable[[client.Kube], object],
 ) -> None:
     with serve_responses(SHUTTING_DOWN, respond_with_json(200, good=True)) as kube:
         assert act(kube) == {"good": True}

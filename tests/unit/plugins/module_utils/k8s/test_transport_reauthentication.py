@@ -9,6 +9,7 @@ import json
 import pathlib
 import sys
 import typing as t
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler
 
@@ -84,8 +85,8 @@ def build_inline_token_user(folder: pathlib.Path) -> dict[str, t.Any]:
 @pytest.mark.parametrize("act", [read, proxy_get, write])
 def test_rejected_request_is_resent_with_reloaded_credentials(
     tmp_path: pathlib.Path,
-    user: t.Callable[[pathlib.Path], dict[str, t.Any]],
-    act: t.Callable[[Kube], object],
+    user: Callable[[pathlib.Path], dict[str, t.Any]],
+    act: Callable[[Kube], object],
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     # On a busy machine, a login can outlast the proxy's head start. The port-forward would then be counted.
@@ -106,7 +107,7 @@ def test_rejected_request_is_resent_with_reloaded_credentials(
 
 @pytest.mark.parametrize("act, is_retried", [(read, True), (proxy_get, True), (write, False)])
 def test_write_is_not_resent_after_reauthentication_outlasts_the_timeout(
-    tmp_path: pathlib.Path, act: t.Callable[[Kube], object], is_retried: bool
+    tmp_path: pathlib.Path, act: Callable[[Kube], object], is_retried: bool
 ) -> None:
     """Another run may hold the Lease by the time the credential plugin returns."""
     server = TokenChecker("one")
@@ -180,7 +181,7 @@ def build_expiring_token(days: float) -> str:
 def test_expiry_warning_is_given_only_for_a_token_that_expires_soon_and_is_not_renewed(
     tmp_path: pathlib.Path,
     monkeypatch: pytest.MonkeyPatch,
-    user: t.Callable[[pathlib.Path], dict[str, t.Any]],
+    user: Callable[[pathlib.Path], dict[str, t.Any]],
     days: float,
     is_warned: bool,
     has_no_proxy: bool,

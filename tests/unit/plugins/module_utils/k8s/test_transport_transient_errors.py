@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import pathlib
 import time
-import typing as t
+from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler
 
 import pytest
@@ -58,7 +58,7 @@ def short_retry_time(monkeypatch):
 @pytest.mark.parametrize("denial", [UNAUTHORIZED, FORBIDDEN], ids=["unauthorized", "forbidden"])
 @pytest.mark.parametrize("act", [read, proxy_get, write])
 def test_denied_request_is_retried_when_the_same_request_was_allowed_before(
-    denial: Answer, act: t.Callable[[Kube], object]
+    denial: Answer, act: Callable[[Kube], object]
 ) -> None:
     with serve_responses(OK, denial, denial, denial, OK) as kube:
         assert act(kube) == act(kube) == {"good": True}

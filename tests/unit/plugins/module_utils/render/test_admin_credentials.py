@@ -11,6 +11,7 @@ import json
 import re
 import tomllib
 import typing as t
+from collections.abc import Mapping
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import (
@@ -56,7 +57,7 @@ def build_secret(name: str = "placement-center-admin", **values: str | bytes) ->
     }
 
 
-def apply_env_overrides(text: str, environment: t.Mapping[str, str]) -> str:
+def apply_env_overrides(text: str, environment: Mapping[str, str]) -> str:
     """Return the configuration file after the server has applied its environment overrides.
 
     A variable PREFIX_TABLE_KEY replaces the text after ``=`` on that key's line. Only a line feed ends a

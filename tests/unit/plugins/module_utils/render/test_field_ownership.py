@@ -7,6 +7,7 @@ from __future__ import annotations
 import copy
 import json
 import typing as t
+from collections.abc import Callable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
@@ -196,7 +197,7 @@ def test_env_var_order_makes_pod_templates_differ_only_if_one_variable_refers_to
 
 
 @pytest.mark.parametrize("build", [build_reference_statefulset, build_statefulset])
-def test_an_upgrade_with_the_deployed_options_changes_nothing(build: t.Callable[..., Object]) -> None:
+def test_an_upgrade_with_the_deployed_options_changes_nothing(build: Callable[..., Object]) -> None:
     options = {"env": {"DEBUG": True, "N": 1}, "probes": "basic", "image": OPTIONS["image"]}
     current = build(**options)
     assert complete_upgrade_template(current, **options) == (get_template(current), [])

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
+from collections.abc import Mapping
 
 import pytest
 import yaml
@@ -52,7 +53,7 @@ def build_image(patch: int) -> str:
     return f"ghcr.io/robustmq/robustmq:v0.4.{patch}"
 
 
-def get_port_and_topic_counts(values: t.Mapping[str, int]) -> tuple[int, int, int]:
+def get_port_and_topic_counts(values: Mapping[str, int]) -> tuple[int, int, int]:
     return values[ENGINE_PORT_KEY], values[TOPIC_REPLICAS_KEY], values[TOPIC_PARTITIONS_KEY]
 
 
@@ -80,7 +81,7 @@ def render_deployed_files(facts: DeployFacts, values: t.Any = None) -> dict[str,
     return t.cast(dict[str, str], apply.build_desired_objects(CLUSTER, params, facts)[-1]["data"])
 
 
-def get_effective_settings(files: t.Mapping[str, str], patch: int = 11) -> dict[str, int]:
+def get_effective_settings(files: Mapping[str, str], patch: int = 11) -> dict[str, int]:
     return preserved_settings.get_effective_settings(PROFILE, MemberConfig("", files, build_image(patch)))
 
 
@@ -258,7 +259,7 @@ def test_restart_unsafe_warning_depends_on_the_config_and_on_single_copy_shards(
     assert [each.code for each in warnings] == ["restart_unsafe"] * is_warned
 
 
-def build_facts_with_kept_pvcs(recorded: t.Mapping[str, int]) -> DeployFacts:
+def build_facts_with_kept_pvcs(recorded: Mapping[str, int]) -> DeployFacts:
     pvcs = {}
     for name in CLUSTER.pvcs:
         meta = {"name": name, "resourceVersion": "1", "annotations": {}}

@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import pathlib
 import typing as t
+from collections.abc import Iterator, Mapping
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.compat import tomllib
@@ -191,7 +192,7 @@ def get_recorded_key_types(release: str) -> dict[str, str]:
     }
 
 
-def build_config(keys: t.Mapping[str, str]) -> dict[str, t.Any]:
+def build_config(keys: Mapping[str, str]) -> dict[str, t.Any]:
     """Return a configuration with each of these keys, except managed keys and credentials."""
     root: dict[str, t.Any] = {}
     for path, kind in keys.items():
@@ -227,7 +228,7 @@ def test_config_keys_of_a_release_are_accepted_and_keys_of_other_releases_are_re
 
 
 def test_known_config_keys_equal_the_keys_recorded_from_the_server_releases() -> None:
-    def iter_key_paths(table: t.Mapping[str, t.Any], prefix: str = "") -> t.Iterator[str]:
+    def iter_key_paths(table: Mapping[str, t.Any], prefix: str = "") -> Iterator[str]:
         for name, entry in table.items():
             key = server_keys.to_config_key(entry)
             if not key.is_read_by_server:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from types import SimpleNamespace
 
@@ -27,7 +28,7 @@ ERROR_HEADERS = {
 class FakeMember:
     """A fake RobustMQ 0.1 member. A list request fails if it would include an internal record."""
 
-    def __init__(self, *keys: str, internal_keys: t.Sequence[str] = ()) -> None:
+    def __init__(self, *keys: str, internal_keys: Sequence[str] = ()) -> None:
         self.keys, self.internal_keys, self.request_count = keys, internal_keys, 0
 
     def proxy(

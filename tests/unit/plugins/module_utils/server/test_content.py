@@ -4,9 +4,9 @@
 
 from __future__ import annotations
 
-import typing as t
 from array import array
 from collections import Counter
+from collections.abc import Iterable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import (
@@ -36,11 +36,11 @@ def encode_trailers(text: bytes = OK_STATUS) -> bytes:
     return b"\x80" + len(text).to_bytes(4, "big") + text
 
 
-def encode_list_reply(values: t.Iterable[str]) -> bytes:
+def encode_list_reply(values: Iterable[str]) -> bytes:
     return encode_frame(b"".join(encode_string_field(1, value) for value in values)) + encode_trailers()
 
 
-def encode_streamed_reply(values: t.Iterable[str]) -> bytes:
+def encode_streamed_reply(values: Iterable[str]) -> bytes:
     """Return a streamed list reply, which has one frame for each record."""
     return b"".join(encode_frame(encode_string_field(1, value)) for value in values) + encode_trailers()
 

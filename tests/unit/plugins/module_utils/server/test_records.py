@@ -7,6 +7,7 @@ from __future__ import annotations
 import itertools
 import typing as t
 from array import array
+from collections.abc import Callable, Iterable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from types import SimpleNamespace
 
@@ -22,7 +23,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 
 V0_4 = PROFILES["v0_4"]
 NOW = 1_800_000_000
-Records: t.TypeAlias = "list[bytes] | t.Callable[[], list[bytes]]"
+Records: t.TypeAlias = "list[bytes] | Callable[[], list[bytes]]"
 
 
 def encode(*fields: str | int | bytes) -> bytes:
@@ -36,7 +37,7 @@ def encode(*fields: str | int | bytes) -> bytes:
     return b"".join(parts)
 
 
-def encode_topic(name: str, shards: t.Iterable[str] = "a", is_deleted: bool = False) -> bytes:
+def encode_topic(name: str, shards: Iterable[str] = "a", is_deleted: bool = False) -> bytes:
     return encode(f"id-{name}", "default", name, *shards, bytes([is_deleted]), 1)
 
 
@@ -78,7 +79,7 @@ def no_lag(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(calls.RecordComparer, "_read_applied_indexes", lambda *_arguments: {})
 
 
-def build_kube(members: t.Sequence[FakeMember]) -> t.Any:
+def build_kube(members: Sequence[FakeMember]) -> t.Any:
     return SimpleNamespace(
         proxy=lambda _namespace, pod, *rest, **options: members[int(pod)].answer(*rest, **options),
         now=lambda: NOW,
@@ -102,7 +103,7 @@ def compare(*members: FakeMember, same_release: bool = True) -> dict[int, tuple[
     return {index: row for index, row in rows.items() if any(row)}
 
 
-def read_records(member: FakeMember, names: t.Iterable[str] = "", cutoff: int = 0) -> content.RecordLists:
+def read_records(member: FakeMember, names: Iterable[str] = "", cutoff: int = 0) -> content.RecordLists:
     lists = calls.read_member_records(build_kube([member]), "n", "0", V0_4, names, cutoff)
     assert not isinstance(lists, str), lists
     return lists

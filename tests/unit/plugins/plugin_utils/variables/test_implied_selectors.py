@@ -10,7 +10,7 @@ import pathlib
 import re
 import shlex
 import threading
-import typing as t
+from collections.abc import Iterator
 
 import pytest
 import yaml
@@ -27,7 +27,7 @@ from tests.unit.plugins.playbooks import run_playbook
 
 
 @pytest.fixture
-def requested_paths(tmp_path: pathlib.Path) -> t.Iterator[list[str]]:
+def requested_paths(tmp_path: pathlib.Path) -> Iterator[list[str]]:
     """Serve an empty Kubernetes API, with its own path for each context of two kubeconfigs."""
     paths: list[str] = []
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable
 from dataclasses import replace
 
 import pytest
@@ -94,7 +95,7 @@ def build_storage_observation(*pvcs: Pvc, **other: t.Any) -> StorageObservation:
     return StorageObservation(NOW, 1, 1, **{"sts": STORAGE_STATEFULSET, **fields, **other})
 
 
-def list_codes(findings: t.Iterable[Reason]) -> list[str]:
+def list_codes(findings: Iterable[Reason]) -> list[str]:
     return sorted(f.code for f in findings)
 
 

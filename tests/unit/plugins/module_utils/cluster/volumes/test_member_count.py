@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import json
-import typing as t
+from collections.abc import Iterable
 from dataclasses import replace
 
 import pytest
@@ -29,7 +29,7 @@ CRASHED = [
 ]
 
 
-def find_hint(state: StepState, recorded: int = 3, pvc_ordinals: t.Iterable[int] = (1, 2, 3)) -> str | None:
+def find_hint(state: StepState, recorded: int = 3, pvc_ordinals: Iterable[int] = (1, 2, 3)) -> str | None:
     pvcs = [
         build_owned_object(PVC_KIND, f"data-pc-{ordinal}", status={"phase": "Bound"})
         for ordinal in pvc_ordinals

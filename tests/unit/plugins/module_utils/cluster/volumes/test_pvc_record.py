@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
 import pytest
@@ -46,14 +47,14 @@ def build_record_with_other_volumes(*ordinals: int) -> dict[str, str]:
     return pvc_findings.build_pvc_bindings_annotation({}, {**CURRENT_BINDINGS, **before})
 
 
-def build_annotated_cluster(annotations: t.Mapping[str, str], base: Observation | None = None) -> Observation:
+def build_annotated_cluster(annotations: Mapping[str, str], base: Observation | None = None) -> Observation:
     """Return ``base`` with these StatefulSet annotations. The default is three members with equal records."""
     state = base or build_compared_members(SNAPSHOT_COMPLETE, EQUAL_RECORDS)
     assert state.sts
     return replace(state, sts=replace(state.sts, annotations=annotations))
 
 
-def build_single_member(annotations: t.Mapping[str, str]) -> Observation:
+def build_single_member(annotations: Mapping[str, str]) -> Observation:
     state = build_annotated_cluster(annotations, build_compared_members(SNAPSHOT_COMPLETE, None))
     (first, *_others) = state.members
     views = {name: replace(view, voters=(frozenset({1}),)) for name, view in (first.raft or {}).items()}

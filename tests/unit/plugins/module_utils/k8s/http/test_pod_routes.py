@@ -10,6 +10,7 @@ import struct
 import threading
 import time
 import typing as t
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -126,7 +127,7 @@ class Handler(BaseHTTPRequestHandler):
 
 
 @contextlib.contextmanager
-def serve(scenario: Scenario) -> t.Iterator[Kube]:
+def serve(scenario: Scenario) -> Iterator[Kube]:
     server = ThreadingHTTPServer(
         ("127.0.0.1", 0), type("ScenarioHandler", (Handler,), {"scenario": scenario})
     )
@@ -162,7 +163,7 @@ def test_no_port_forward_is_opened_while_the_pod_answers_through_the_api_server_
 @pytest.mark.parametrize("reply", [OK, CHUNKED], ids=["with a length", "chunked"])
 @pytest.mark.parametrize("proxy", ["drops", "rejects"])
 def test_after_the_pod_proxy_is_found_blocked_later_requests_go_straight_to_the_port_forward(
-    proxy: str, reply: bytes, first: t.Callable[[Kube], bytes]
+    proxy: str, reply: bytes, first: Callable[[Kube], bytes]
 ) -> None:
     with serve(scenario := Scenario(proxy, reply=reply)) as kube:
         assert first(kube) == b"forwarded"

@@ -12,6 +12,7 @@ import threading
 import time
 import tracemalloc
 import typing as t
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
@@ -24,7 +25,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.clie
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.lookups import read_cluster_domain
 
-Answer = t.Callable[[BaseHTTPRequestHandler], None]
+Answer = Callable[[BaseHTTPRequestHandler], None]
 DEADLINE = 2.0
 HANG = threading.Event()  # never set
 
@@ -86,7 +87,7 @@ REFUSED = respond_with_error(
 
 
 @contextlib.contextmanager
-def serve_responses(*answers: Answer, deadline: float = DEADLINE) -> t.Iterator[Kube]:
+def serve_responses(*answers: Answer, deadline: float = DEADLINE) -> Iterator[Kube]:
     """Yield a client for a local server that cycles through the given responses."""
     responses = itertools.cycle(answers)
 
@@ -139,7 +140,7 @@ def write(kube: Kube) -> object:
 
 
 # Case, request, the server's responses, expected number of requests, expected error text (empty: success).
-CASES: list[tuple[str, t.Callable[[Kube], object], list[Answer], int, str]] = [
+CASES: list[tuple[str, Callable[[Kube], object], list[Answer], int, str]] = [
     ("successful read", read, [OK], 1, ""),
     ("slow response", read, [respond_slowly], 1, ""),
     (
@@ -197,7 +198,7 @@ CASES: list[tuple[str, t.Callable[[Kube], object], list[Answer], int, str]] = [
     "act, answers, request_count, failure", [c[1:] for c in CASES], ids=[c[0] for c in CASES]
 )
 def test_requests_are_retried_only_when_safe_and_end_within_the_deadline(
-    act: t.Callable[[Kube], object], answers: list[Answer], request_count: int, failure: str
+    act: Callable[[Kube], object], answers: list[Answer], request_count: int, failure: str
 ) -> None:
     with serve_responses(*answers) as kube:
         started = time.monotonic()

@@ -9,6 +9,7 @@ import copy
 import os
 import pathlib
 import typing as t
+from collections.abc import Iterator
 
 import kubernetes
 import pytest
@@ -135,7 +136,7 @@ CONNECTION_CASES: list[tuple[Map, Map]] = [
 
 
 @pytest.fixture
-def config_dir(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> t.Iterator[pathlib.Path]:
+def config_dir(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[pathlib.Path]:
     folder = tmp_path / "conf"
     (folder / "pki").mkdir(parents=True)
     for name, content in FILES.items():

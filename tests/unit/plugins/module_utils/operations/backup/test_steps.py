@@ -11,6 +11,7 @@ from __future__ import annotations
 import contextlib
 import json
 import typing as t
+from collections.abc import Iterator
 from dataclasses import replace
 from types import SimpleNamespace
 
@@ -82,7 +83,7 @@ def test_backup_runs_a_disk_sync_job_during_the_snapshot_or_waits_first_if_jobs_
     events: list[t.Any] = []
 
     @contextlib.contextmanager
-    def run_in_background(*_task: t.Any) -> t.Iterator[None]:
+    def run_in_background(*_task: t.Any) -> Iterator[None]:
         if not can_run_jobs:
             raise Refused("forbidden", "no Jobs")
         events.append("syncs")

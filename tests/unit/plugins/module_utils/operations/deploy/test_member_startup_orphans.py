@@ -7,6 +7,7 @@ from __future__ import annotations
 import copy
 import dataclasses
 import typing as t
+from collections.abc import Iterable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
@@ -123,7 +124,7 @@ def test_adopting_orphaned_pods_that_run_different_statefulset_revisions_is_refu
     [(range(5), (), 5), (range(1), (), 1), (range(2), range(5), 5)],
 )
 def test_adopting_orphaned_pods_with_a_different_replica_count_is_refused(
-    pod_ordinals: t.Iterable[int], pvc_ordinals: t.Iterable[int], previous_replicas: int
+    pod_ordinals: Iterable[int], pvc_ordinals: Iterable[int], previous_replicas: int
 ) -> None:
     facts = dataclasses.replace(
         FACTS,

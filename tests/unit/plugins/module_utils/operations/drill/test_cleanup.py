@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import copy
 import typing as t
+from collections.abc import Mapping
 from dataclasses import fields
 
 import pytest
@@ -47,7 +48,7 @@ def build_pvc(owner: str, volume_name: str) -> Object:
     return build_object("PersistentVolumeClaim", namespace, name, volumeName=volume_name)
 
 
-def build_volume(name: str, owner: str, labels: t.Mapping[str, str] | None = None) -> Object:
+def build_volume(name: str, owner: str, labels: Mapping[str, str] | None = None) -> Object:
     """Return a PersistentVolume that is bound to the PVC ``owner``, given as "NAMESPACE/NAME"."""
     namespace, _slash, pvc_name = owner.partition("/")
     spec: Object = {"claimRef": {"namespace": namespace, "name": pvc_name, "uid": "u"}}
@@ -165,7 +166,7 @@ VOLUME_CASES = [
     "object_filter, pvc, owner, labels, is_leftover", [v[1:] for v in VOLUME_CASES], ids=lambda _v: ""
 )
 def test_drill_cleanup_selects_only_volumes_that_a_drill_has_restored(
-    object_filter: DrillObjectFilter, pvc: str, owner: str, labels: t.Mapping[str, str], is_leftover: bool
+    object_filter: DrillObjectFilter, pvc: str, owner: str, labels: Mapping[str, str], is_leftover: bool
 ) -> None:
     namespace = build_object("Namespace", "", SCRATCH)
     leftovers = list_leftover_names(

@@ -12,6 +12,7 @@ import pathlib
 import re
 import subprocess
 import typing as t
+from collections.abc import Callable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base import reasons
@@ -37,7 +38,7 @@ TARGET = Target(
 MINUTES, START = 180, 60  # the length of a scenario, and the minute at which its event starts
 HOUR, DAY = 3600, 86400
 
-Values = t.Callable[[int], "float | None"]  # minute -> sample; None if there is none
+Values = Callable[[int], "float | None"]  # minute -> sample; None if there is none
 Series = dict[str, Values]
 
 

@@ -12,8 +12,8 @@ These invariants always hold:
 from __future__ import annotations
 
 import contextlib
-import typing as t
 from array import array
+from collections.abc import Iterable
 from copy import deepcopy
 from dataclasses import dataclass, field, replace
 
@@ -109,7 +109,7 @@ class RaftWorld(EmptySnapshotWorld):
             self.groups[0].leader = leader
             self._write(running[leader], running.values())
 
-    def _write(self, leader: Disk, running: t.Iterable[Disk]) -> None:
+    def _write(self, leader: Disk, running: Iterable[Disk]) -> None:
         term = leader.vote[0]
         assert self.written.setdefault((len(leader.log), term), self.now) == self.now, "one id, two values"
         leader.log.append((term, self.now))
@@ -172,7 +172,7 @@ def _compute_last_index(disk: Disk) -> int:
     return 5000 + BATCH * len(disk.log)
 
 
-def run_history(world: RaftWorld, events: t.Iterable[str]) -> str:
+def run_history(world: RaftWorld, events: Iterable[str]) -> str:
     """Apply the events, continue without events, and return the outcome of the last run."""
     run = SeedRun(world)
     for event in [*events, "reached", *["nothing"] * 400]:

@@ -10,6 +10,7 @@ import pathlib
 import re
 import sys
 import typing as t
+from collections.abc import Callable
 
 import markupsafe
 import pytest
@@ -309,7 +310,7 @@ def test_report_selects_stored_receipts_by_operation_id_or_config_map_key_and_fa
     "name, call", [("drawsvg", import_drawsvg), ("jinja2", lambda: render_page(build_report_content()))]
 )
 def test_missing_report_library_is_reported_in_one_line_with_the_pip_command(
-    name: str, call: t.Callable[[], t.Any], monkeypatch: pytest.MonkeyPatch
+    name: str, call: Callable[[], t.Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setitem(sys.modules, name, None)
     with pytest.raises(MissingLibrary) as caught:

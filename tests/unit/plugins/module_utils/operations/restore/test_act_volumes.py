@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable
 from dataclasses import replace
 from types import SimpleNamespace
 
@@ -103,7 +104,7 @@ STATEFULSET = StatefulSetView("pc", "u", 3, 0, True, 0, "r", "r", "img:1")
     ],
 )
 def test_restored_cluster_counts_as_existing_only_with_an_undeleted_statefulset_and_all_member_pvcs(
-    statefulset: StatefulSetView | None, ordinals: t.Iterable[int], exists: bool
+    statefulset: StatefulSetView | None, ordinals: Iterable[int], exists: bool
 ) -> None:
     pvcs = t.cast(t.Any, {f"data-pc-{ordinal}": None for ordinal in ordinals})
     assert (

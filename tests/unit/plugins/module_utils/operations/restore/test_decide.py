@@ -8,6 +8,7 @@ A restore ends correctly wherever it is killed, resumed or rolled back. It never
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Sequence
 from dataclasses import replace
 
 import pytest
@@ -46,7 +47,7 @@ from ...restore_world import NEW_JOURNAL, World
 
 OPTIONS = RestoreRunOptions("new", stable_seconds=2, step_timeout=60)
 
-Step = t.Tuple[str, int]  # noqa: UP006 evaluated
+Step = tuple[str, int]
 KINDS = ("act", "act", "act", "act", "skip", "kill")
 STEPS = st.lists(st.tuples(st.sampled_from(KINDS), st.integers(0, 12)), max_size=60)
 WORLDS = st.sampled_from(
@@ -62,7 +63,7 @@ WORLDS = st.sampled_from(
 
 
 def run_restore(
-    world: World, run_options: RestoreRunOptions, steps: t.Sequence[Step], limit: int = 400
+    world: World, run_options: RestoreRunOptions, steps: Sequence[Step], limit: int = 400
 ) -> model.Action:
     """Run a restore, and return its final action. The steps skip or kill its first actions."""
     tracker, remaining = RestoreProgressTracker(), list(steps)

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import typing as t
+from collections.abc import Mapping
 from dataclasses import replace
 
 import pytest
@@ -217,7 +218,7 @@ class FakeObjectList(t.NamedTuple):
 class FakeKube:
     """A fake API server with a journal ConfigMap and the PersistentVolumes of all namespaces."""
 
-    def __init__(self, forged_journal: RestoreJournal, volumes: t.Mapping[str, Object]) -> None:
+    def __init__(self, forged_journal: RestoreJournal, volumes: Mapping[str, Object]) -> None:
         self.config_map = journal.build_unsigned_config_map(forged_journal)
         self.volumes = [{**v, "metadata": {**v["metadata"], "name": name}} for name, v in volumes.items()]
 
@@ -232,7 +233,7 @@ class FakeClusterObserver:
     namespace, name = "ns", "pc"
 
 
-def observe_restore(forged_journal: RestoreJournal, volumes: t.Mapping[str, Object]) -> RestoreState:
+def observe_restore(forged_journal: RestoreJournal, volumes: Mapping[str, Object]) -> RestoreState:
     parts: dict[str, t.Any] = {
         "kube": FakeKube(forged_journal, volumes),
         "cluster_observer": FakeClusterObserver(),

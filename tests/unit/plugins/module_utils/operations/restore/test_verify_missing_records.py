@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Sequence
 from dataclasses import fields, replace
 
 import pytest
@@ -122,7 +123,7 @@ class FakeKvClient:
     def __init__(self) -> None:
         self.written: dict[str, str] = {"canary": "b"}
 
-    def put(self, _pods: t.Sequence[str], key: str, value: str) -> None:
+    def put(self, _pods: Sequence[str], key: str, value: str) -> None:
         self.written[key] = value
 
     def get(self, _pod: str, key: str) -> str:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import typing as t
+from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.aliases import Object
@@ -113,10 +114,10 @@ def build_step_state(
     *,
     leaders: str = "111",
     voters: int = 0,
-    member_overrides: t.Iterable[Member] = (),
-    sts_annotations: t.Mapping[str, str] | None = None,
-    missing_objects: t.Container[str] = (),
-    extra_objects: t.Iterable[Object] = (),
+    member_overrides: Iterable[Member] = (),
+    sts_annotations: Mapping[str, str] | None = None,
+    missing_objects: Container[str] = (),
+    extra_objects: Iterable[Object] = (),
     stalled_seconds: float = 0.0,
     rate: float = 0.0,
     **observation_overrides: t.Any,
@@ -204,7 +205,7 @@ def describe(action: steps.Action) -> set[str]:
     return facts | set(_flatten("", {key: fields.get(key, {}) for key in ("patch", "desired", "ordinal")}))
 
 
-def _flatten(key: str, value: t.Any) -> t.Iterator[str]:
+def _flatten(key: str, value: t.Any) -> Iterator[str]:
     """Yield ``key=value`` for every leaf, including those in the JSON of an annotation."""
     if isinstance(value, str) and value.startswith("{"):
         value = json.loads(value)

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import copy
 import typing as t
+from collections.abc import Container
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import (
@@ -60,7 +61,7 @@ class FakeKube:
 
 
 def pre_pull(
-    cluster: FakeKube, policy: str = "IfNotPresent", nodes_running_image: t.Container[str] = ()
+    cluster: FakeKube, policy: str = "IfNotPresent", nodes_running_image: Container[str] = ()
 ) -> object:
     statefulset = copy.deepcopy(CONTRACT_SET)
     statefulset["metadata"]["uid"] = "u"
@@ -79,7 +80,7 @@ def test_pre_pull_skips_a_node_that_already_has_the_image(cluster: FakeKube) -> 
 @pytest.mark.parametrize("policy, admission", [("Always", ""), ("IfNotPresent", "Always")])
 @pytest.mark.parametrize("nodes_running_image", [(), ("a", "b")])
 def test_pre_pull_fails_on_an_unreachable_registry_if_the_pull_policy_is_always(
-    policy: str, admission: str, nodes_running_image: t.Container[str]
+    policy: str, admission: str, nodes_running_image: Container[str]
 ) -> None:
     """With the admission plugin AlwaysPullImages, for example, a restarted member could not start again."""
     with pytest.raises(Refused, match="connection refused") as refused:

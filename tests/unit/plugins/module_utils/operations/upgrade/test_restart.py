@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
+from collections.abc import Container
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
@@ -63,7 +64,7 @@ class Killed(Exception):
 class RestartSimulation:
     """Simulates the module's restart loop. The run can be killed at each iteration and at each write."""
 
-    def __init__(self, world: World, ordinal: int | None = None, kill_points: t.Container[int] = ()) -> None:
+    def __init__(self, world: World, ordinal: int | None = None, kill_points: Container[int] = ()) -> None:
         self.world, self.ordinal, self.kill_points = world, ordinal, kill_points
         self.points_passed = 0
         self.restarted_ordinals: list[int] = []

@@ -7,6 +7,7 @@ from __future__ import annotations
 import dataclasses
 import time
 import typing as t
+from collections.abc import Container
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
@@ -48,7 +49,7 @@ def decide(*members: Member, target: int = 3) -> bootstrap.Action:
     return bootstrap.decide_next_action(state, evaluation.evaluate_health(state, LIMITS), target)
 
 
-def with_raft_fields(original: Member, groups: t.Container[str] = (), **fields: t.Any) -> Member:
+def with_raft_fields(original: Member, groups: Container[str] = (), **fields: t.Any) -> Member:
     """Return the member with other values in these raft groups, or in all of them."""
     views = {
         name: dataclasses.replace(view, **fields) if not groups or name in groups else view
