@@ -369,6 +369,7 @@ PURE_IMPORTS = {
     "struct",
     "types",
     "typing",
+    "weakref",
     "urllib.parse",
     "zlib",
 }

@@ -11,6 +11,7 @@ import contextlib
 import threading
 import time
 import typing as t
+import weakref
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
@@ -38,7 +39,8 @@ class WaitDescription(t.NamedTuple):
     namespace: str = ""  # where the awaited pods are, if not in the cluster's namespace
 
 
-_waits_by_thread: dict[int, WaitDescription | None] = {}
+# Not by the threads' identifiers, which a new thread can inherit from one that has ended.
+_waits_by_thread = weakref.WeakKeyDictionary[threading.Thread, WaitDescription | None]()
 
 
 @contextlib.contextmanager
@@ -47,7 +49,7 @@ def wait_scope() -> Iterator[None]:
 
     The loops in this file already do this.
     """
-    thread = threading.get_ident()
+    thread = threading.current_thread()
     enclosing = _waits_by_thread.get(thread)
     try:
         yield
@@ -57,7 +59,7 @@ def wait_scope() -> Iterator[None]:
 
 def describe_wait(text: str, namespace: str = "") -> None:
     """Record why the current ``wait_scope`` has not ended, as a sentence. Nothing is printed yet."""
-    _waits_by_thread[threading.get_ident()] = WaitDescription(text, namespace)
+    _waits_by_thread[threading.current_thread()] = WaitDescription(text, namespace)
 
 
 class _Reason(t.Protocol):
@@ -76,7 +78,7 @@ def describe_wait_by_reasons(reasons: Sequence[_Reason], namespace: str = "") ->
 
 def list_current_waits() -> list[WaitDescription]:
     """Return the innermost described wait of each running thread, without duplicates."""
-    waits = (_waits_by_thread.get(thread.ident or 0) for thread in threading.enumerate())
+    waits = map(_waits_by_thread.get, threading.enumerate())
     return list(dict.fromkeys(filter(None, waits)))
 
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import threading
 from collections.abc import Callable
 
 import pytest
@@ -12,6 +13,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wai
     Clock,
     StuckDetector,
     Waiter,
+    describe_wait,
+    list_current_waits,
     poll_until_timeout,
     wait_until_stable,
 )
@@ -138,3 +141,12 @@ def test_waiter_calls_its_abort_check_once_a_second_while_it_sleeps(seconds: flo
     fake, check_times = FakeClock(), list[float]()
     Waiter(0, lambda: check_times.append(fake.time), fake.clock()).sleep(seconds)
     assert (fake.time, len(check_times)) == (max(0.0, seconds), checks)
+
+
+def test_new_thread_does_not_report_the_last_wait_of_a_thread_that_has_ended():
+    waits = []
+    for work in (lambda: describe_wait("ended"), lambda: waits.extend(list_current_waits())) * 20:
+        thread = threading.Thread(target=work)
+        thread.start()
+        thread.join()
+    assert "ended" not in {each.text for each in waits}
