@@ -94,9 +94,10 @@ def build_member_pod_at_expected_revision(
         )
     except (KeyError, TypeError, AttributeError) as error:
         raise Refused(
-            "pause_impossible",
+            "revision_missing",
             f"Cannot create the pod of member {ordinal}: ControllerRevision {revision_name} no longer"
             " exists or has no pod template.",
+            "Run the playbook again. If an update is unfinished, first finish it with the ``upgrade`` playbook.",
         ) from error
 
 

@@ -151,7 +151,8 @@ codes:
       Free up capacity on the member's node and run the playbook again. Or set ``pc_in_place=false`` to restart the members on any node that has capacity.
   revision_missing:
     meaning: |
-      The StatefulSet has no revision with the name in ``pc_revision``, or has no earlier revision to roll back to.
+      The StatefulSet has no revision with the name in ``pc_revision``, has no earlier revision to roll back to, or has lost the revision
+      that a member's new pod needs.
 
       *To confirm:* Run ``kubectl get controllerrevisions``.
     hint: >-

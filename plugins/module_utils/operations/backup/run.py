@@ -97,8 +97,10 @@ class Backup(Operation):
             self._difference = self._require_difference(error)
 
     def _clean_up(self) -> None:
+        self.changed |= bool(self._leftovers)
         self._run.snapshots.delete_objects_and_their_data(self._leftovers)
         if self._run.scaler.has_stopped_member():
+            self.changed = True
             with block_evictions(self.ctx):
                 if self._run.scaler.restart_stopped_member():
                     self._run.raft_monitor.wait_until_healthy()
