@@ -222,7 +222,7 @@ class Messages:
                 fields.read_list(fields.read_string),
                 [fields.read_string() for _field in range(11)],
             )
-            node = fields.read_int()
+            node = fields.read_int() or fields.read_int()  # releases after 0.4.11 have an empty list first
             _ip, _grpc, _http, addresses[node] = (fields.read_string() for _field in range(4))
         return addresses
 
