@@ -189,8 +189,7 @@ class Deployment(BrokerOperation):
         self._precautions.carry_out(ctx, members)
 
         self.changed = True
-        self._roles.carry_out(ctx, members)
-        shared_subscriptions.reserve_for_new_broker(ctx, members)
+        self._roles.carry_out(ctx, members, lambda: shared_subscriptions.reserve_for_new_broker(ctx, members))
         self._services.carry_out(members)  # before the broker stops, because a dry run accepts any node port
         # The password changes after the StatefulSet is written, because a revocation annotates it.
         if prepared:

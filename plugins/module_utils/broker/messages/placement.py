@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from ...base.errors import Refused, Unreachable
 from ...engine.context import ModuleContext
@@ -29,12 +29,17 @@ class PlacementPlan(t.NamedTuple):
     empty_topics: Sequence[Topic] = ()  # to delete, so that the starting broker creates them on itself
     is_before_first_broker: bool = False
 
-    def carry_out(self, ctx: ModuleContext, members: Members) -> None:
-        """Make the changes."""
+    def carry_out(
+        self, ctx: ModuleContext, members: Members, meanwhile: Callable[[], None] = lambda: None
+    ) -> None:
+        """Make the changes. ``meanwhile`` is other work, because the server deletes topics slowly."""
         for write in self.writes:
             members.mqtt.write(write)
-        if self.is_before_first_broker and not members.mqtt.list_brokers():
+        deletes_topics = self.is_before_first_broker and not members.mqtt.list_brokers()
+        if deletes_topics:
             topics.delete_topics(members, self.empty_topics)
+        meanwhile()
+        if deletes_topics:
             topics.wait_for_deletions(members, ctx.waiter)  # also for those of a killed run
 
 
