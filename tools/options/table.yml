@@ -1646,7 +1646,8 @@ roles:
         unpurged log and one member that leads every raft group. The other members must form a majority.
       - Until the replacement has finished, health checks report C(replacement_unfinished), and no update can start. The old volume is kept.
       - >-
-        If the role is interrupted, run it again to continue. The result is in the variable C(replace_member_result). Its key C(kept) has the command that deletes the old volume.
+        If the role is interrupted, run it again to continue. The result is in the variable C(replace_member_result). Its key C(kept) has the command
+        that deletes the old volume.
   report:
     short_description: Create an offline page and an image of past operations and backups
     description:

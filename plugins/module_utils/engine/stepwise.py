@@ -97,7 +97,7 @@ def build_member_pod_at_expected_revision(
             "revision_missing",
             f"Cannot create the pod of member {ordinal}: ControllerRevision {revision_name} no longer"
             " exists or has no pod template.",
-            "Run the playbook again. If an update is unfinished, first finish it with the ``upgrade`` playbook.",
+            "Finish any unfinished update with the ``upgrade`` playbook, and run this playbook again.",
         ) from error
 
 
