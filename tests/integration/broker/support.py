@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import socket
 
 from tests.integration.membership.support import REAL_SERVER
 from tests.integration.support.cluster import kubectl
@@ -187,3 +188,15 @@ def assert_refused_without_change(members, reason, **variables):
     assert run.failure()["reason"] == reason and "PRIVATE KEY" not in run.output, run.output
     wait_until(read_state, lambda state: state == before)  # Kubernetes deletes the trial server's objects
     return run.failure()["msg"]
+
+
+def is_open(address, port):
+    with socket.socket() as stream:
+        stream.settimeout(2)
+        return stream.connect_ex((address, port)) == 0
+
+
+def find_saved_shard(members, leader):
+    return next(
+        each for each in Messages(members).list_shards() if each.leader == leader and "saved" in each.topic
+    )

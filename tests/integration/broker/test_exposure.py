@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import json
-import socket
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.signed_manifest import (
@@ -19,7 +18,7 @@ from tests.integration.support.playbooks.killed_runs import rerun_until_complete
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.mqtt import Connection
 
-from .support import create_key_file, read_pod_uids, restore, run_status
+from .support import create_key_file, is_open, read_pod_uids, restore, run_status
 
 pytestmark = pytest.mark.long
 EXTERNAL, INTERNAL = "broker-external", "broker-internal"
@@ -82,12 +81,6 @@ def assert_pods_log_in(members, name):
     address, superuser = members.get("service", name)["spec"]["clusterIP"], ManagedBroker(members).superuser
     wait_until(lambda: is_open(address, 1883))
     Connection(address, superuser).close()
-
-
-def is_open(address, port):
-    with socket.socket() as stream:
-        stream.settimeout(2)
-        return stream.connect_ex((address, port)) == 0
 
 
 def check_plaintext_leaves_only_while_it_is_listed(members, account):

@@ -14,9 +14,15 @@ from tests.integration.support.playbooks.restore_runs import roll_back_restore, 
 from tests.real.support.broker import POD
 from tests.real.support.raw_mqtt import PORT
 
-from .support import assert_messages_kept, deploy_with_messages, restore, run_status, wait_for_payloads
-from .test_exposure import is_open
-from .test_operations import find_saved_shard
+from .support import (
+    assert_messages_kept,
+    deploy_with_messages,
+    find_saved_shard,
+    is_open,
+    restore,
+    run_status,
+    wait_for_payloads,
+)
 
 
 def is_service_open(members):

@@ -37,17 +37,12 @@ from .support import (
     delete_namespace_and_volumes,
     deploy_with_messages,
     expect_sessions_to_survive,
+    find_saved_shard,
     list_topics_on_members,
     read_data_pvcs,
     restore,
     run_status,
 )
-
-
-def find_saved_shard(members, leader):
-    return next(
-        each for each in Messages(members).list_shards() if each.leader == leader and "saved" in each.topic
-    )
 
 
 @pytest.mark.core
