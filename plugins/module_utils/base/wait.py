@@ -12,7 +12,7 @@ import threading
 import time
 import typing as t
 import weakref
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, MutableMapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from .errors import ApiServerFailing, Unreachable
@@ -40,7 +40,7 @@ class WaitDescription(t.NamedTuple):
 
 
 # Not by the threads' identifiers, which a new thread can inherit from one that has ended.
-_waits_by_thread = weakref.WeakKeyDictionary[threading.Thread, WaitDescription | None]()
+_waits_by_thread: MutableMapping[threading.Thread, WaitDescription | None] = weakref.WeakKeyDictionary()
 
 
 @contextlib.contextmanager
