@@ -35,10 +35,9 @@ options:
     type: int
     default: 0
   assume_stable:
-    description: If the first check finds a healthy cluster, end as soon as all members have been Ready for
-      O(stable_seconds), or for 10 seconds if that is less. The full wait then applies only after a problem.
-      If the API server does not answer a request while all pods are Ready, the check is repeated and does not
-      count as a problem.
+    description: End at once if the first check finds a healthy cluster. O(stable_seconds) then applies only
+      after a problem. If the API server does not answer a request while all pods are Ready, the check is
+      repeated and does not count as a problem.
     type: bool
     default: false
     version_added: "0.4.0"

@@ -5,7 +5,9 @@
   robustmq.placement_center.pc_health:
     must_pass: true
     # A time above the default is meant to catch a follower that has lost its leader, so it always applies.
-    assume_stable: "{{ statefulset_stable_seconds | robustmq.placement_center.canonical('stable_seconds') | int <= 10 }}"
+    assume_stable: >-
+      {{ not (statefulset_applied.changed or statefulset_applied.template or statefulset_applied.bootstrapping)
+         and statefulset_stable_seconds | robustmq.placement_center.canonical('stable_seconds') | int <= 10 }}
     # make reference writes the remaining options of pc_health.
     namespace: "{{ statefulset_namespace }}"
     name: "{{ statefulset_name }}"

@@ -12,7 +12,7 @@ from dataclasses import replace
 
 from ...base.errors import BadInput, PcError, Refused
 from ...base.redact import sanitize_line
-from ...base.timing import STABLE_SECONDS, STUCK_TIMEOUT_SPEC
+from ...base.timing import STUCK_TIMEOUT_SPEC
 from ...base.wait import Clock, StuckDetector, WaitResult, describe_wait_by_reasons, wait_until_stable
 from ...cluster import evaluation, held_logs, report, shard_loss
 from ...cluster.advice import put_unfinished_operation_first
@@ -20,7 +20,6 @@ from ...cluster.broker_outage import build_view
 from ...cluster.custom_checks import CustomChecks
 from ...cluster.findings import list_client_stall_warnings, tolerate_missing_volume_stats
 from ...cluster.managed_broker import find_managed_broker
-from ...cluster.members import measure_ready_seconds
 from ...cluster.model import Health, Observation, Reason
 from ...cluster.observe import COMPARE_AUTO, COMPARE_FULL, COMPARE_OFF, Observer
 from ...cluster.policy_reader import check_network_policy
@@ -158,10 +157,6 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
     def is_volume_stats_wait_over(last: ObservedHealth, _elapsed: float) -> bool:
         return not evaluation.is_only_waiting_for_volume_stats(*last)
 
-    def was_stable(last: ObservedHealth) -> bool:
-        ready_seconds = min(measure_ready_seconds(last[0]).values(), default=0.0)
-        return bool(is_assumed_stable and ready_seconds >= min(params["stable_seconds"], STABLE_SECONDS))
-
     is_stuck = StuckDetector[ObservedHealth](
         params["wait_patience"], lambda pair: evaluation.find_persistent_problem_code(pair[1])
     )
@@ -170,7 +165,7 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         is_good=lambda pair: pair[1].healthy,
         should_give_up=is_stuck if params["wait_timeout"] else is_volume_stats_wait_over,
         stable_seconds=params["stable_seconds"],
-        was_stable=was_stable,
+        was_stable=lambda: is_assumed_stable,
         timeout_seconds=params["wait_timeout"] or params["measure_timeout"],
         clock=Clock(pause=pause),
     )

@@ -89,7 +89,7 @@ def test_wait_until_stable_ends_at_the_first_good_observation_if_the_state_was_s
 ):
     fake = FakeClock()
     outcome = wait_until_stable(
-        lambda: fake.time >= good_from, bool, 4, 20, fake.clock(), was_stable=lambda _last: was_stable
+        lambda: fake.time >= good_from, bool, 4, 20, fake.clock(), was_stable=lambda: was_stable
     )
     assert outcome.is_stable and outcome.elapsed_seconds == pytest.approx(seconds)
 
