@@ -304,7 +304,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(run_backup, SPEC, read_only=lambda options: options["source"] != "cold", needs=needs.for_backup)
+    run(run_backup, SPEC, read_only=lambda options: options.source != "cold", needs=needs.for_backup)
 
 
 if __name__ == "__main__":

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Target
 
@@ -33,13 +34,17 @@ def list_ungranted(some_needs, *accounts):
 
 @pytest.mark.parametrize("source", needs.NEEDS_BY_BACKUP_SOURCE)
 def test_backup_passes_the_check_with_the_role_of_an_old_job_or_with_the_old_files(source):
-    checked = needs.for_backup({**BACKUP, "rotate_password": False, "source": source})
+    checked = needs.for_backup(
+        ModuleOptions.from_params({**BACKUP, "rotate_password": False, "source": source})
+    )
     assert list_ungranted(checked, f"{source}-job") == []
     assert list_ungranted(checked, "observe.yml", "backup.yml") == []
 
 
 def test_restore_test_passes_the_check_with_the_role_of_an_old_job():
-    assert list_ungranted(needs.for_drill({"scratch": "scratch"}), "drill-job") == []
+    assert (
+        list_ungranted(needs.for_drill(ModuleOptions.from_params({"scratch": "scratch"})), "drill-job") == []
+    )
 
 
 @pytest.mark.parametrize("job", ["snapshot", "cold", "live", "drill"])

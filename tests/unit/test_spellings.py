@@ -142,7 +142,7 @@ def run_module(capsys: pytest.CaptureFixture[str], name: str, params: dict[str, 
     spec = load_spec(name)
     required = {key: "1" for key, option in spec.items() if option.get("required")}
     with patch_module_args({**required, **params}), pytest.raises(SystemExit):
-        module.run(lambda ctx: {"params": ctx.params}, spec)
+        module.run(lambda ctx: {"params": ctx.options.select(spec)}, spec)
     return t.cast(dict[str, t.Any], json.loads(capsys.readouterr().out))
 
 

@@ -12,7 +12,7 @@ from .store import BackupStore
 
 def check_recent_backup(ctx: ModuleContext, max_backup_hours: int, max_drill_days: int = 0) -> list[Refused]:
     """Return the failed preconditions. A limit of 0 is not checked."""
-    store, key_file = BackupStore(ctx.kube, ctx.namespace, ctx.name), ctx.params.get("signing_key_file")
+    store, key_file = BackupStore(ctx.kube, ctx.namespace, ctx.name), ctx.options.signing_key_file
     signing_keys = store.read_verification_keys(key_file)
     backups = store.list_backups(signing_keys)
     store.reject_unusable_keys(key_file, signing_keys, backups)

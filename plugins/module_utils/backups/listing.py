@@ -20,10 +20,10 @@ from .store import BackupStore
 def list_backups(ctx: ModuleContext) -> dict[str, t.Any]:
     """Return the module result that lists all backups, each checked against its hash and signature."""
     store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
-    needs_key = bool(ctx.params["read_key_secret"] or ctx.params["signing_key_file"])
-    signing_keys = store.read_verification_keys(ctx.params["signing_key_file"]) if needs_key else None
-    backups = store.list_backups(signing_keys, build_job_runner(ctx) if ctx.params["repository"] else None)
-    store.reject_unusable_keys(ctx.params["signing_key_file"], signing_keys, backups)
+    needs_key = bool(ctx.options.read_key_secret or ctx.options.signing_key_file)
+    signing_keys = store.read_verification_keys(ctx.options.signing_key_file) if needs_key else None
+    backups = store.list_backups(signing_keys, build_job_runner(ctx) if ctx.options.repository else None)
+    store.reject_unusable_keys(ctx.options.signing_key_file, signing_keys, backups)
     rows = [catalog.build_backup_row(backup, signing_keys, ctx.kube.now(), needs_key) for backup in backups]
     newest = next((row for row in rows if row["counts"]), {})
     leftovers = [
@@ -55,4 +55,4 @@ def build_job_runner(ctx: ModuleContext) -> JobRunner:
         .get("spec", {})
     )
     mover = build_data_mover_config(ctx, build_backup_labels(ctx.name, "info"), pod_spec)
-    return JobRunner(ctx.kube, mover, ctx.progress.log, Waiter(ctx.params["step_timeout"]))
+    return JobRunner(ctx.kube, mover, ctx.progress.log, Waiter(ctx.options.step_timeout))

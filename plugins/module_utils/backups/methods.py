@@ -11,8 +11,9 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Iterator, Mapping, Sequence
 
-from ..base.aliases import Object, Options
+from ..base.aliases import Object
 from ..base.errors import Refused
+from ..base.options import ModuleOptions
 from ..copies.job_runner import JobRunner
 from ..k8s.client import Kube
 from ..records.manifest import Manifest
@@ -36,7 +37,7 @@ class BackupMethod(t.Protocol):
 
     # Preconditions
 
-    def validate_params(self, params: Options) -> None:
+    def validate_params(self, params: ModuleOptions) -> None:
         """Check the module parameters that this method uses.
 
         :raises BadInput: a parameter is invalid for this method.

@@ -11,8 +11,9 @@ import contextlib
 import time
 from collections.abc import Mapping, Sequence
 
-from ..base.aliases import Object, Options
+from ..base.aliases import Object
 from ..base.errors import BadInput, Refused
+from ..base.options import ModuleOptions
 from ..copies import jobs, mover_output, verification
 from ..copies.job_runner import SILENT_PROBE_SECONDS, JobRunner
 from ..copies.repository_access import check_repository_access
@@ -32,15 +33,15 @@ PROBE_RETRY_SECONDS = 35  # for the repository check before copying. restic itse
 LIVE_LOCK_SECONDS = 45  # how long to wait for another program's lock; less than SILENT_PROBE_SECONDS
 
 
-def validate_params(params: Options) -> None:
+def validate_params(params: ModuleOptions) -> None:
     """Check that a repository is configured.
 
     :raises BadInput: the ``repository`` option is empty.
     """
-    if not params["repository"]:
+    if not params.repository:
         raise BadInput(
             "repository",
-            params["repository"] or "",
+            params.repository or "",
             "the restic method requires a repository.",
             "Set ``pc_backup_repository``, for example to ``s3:https://host/bucket`` or"
             " ``pvc:CLAIM/folder``.",

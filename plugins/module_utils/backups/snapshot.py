@@ -7,8 +7,9 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from ..base.aliases import Object, Options
+from ..base.aliases import Object
 from ..base.errors import Refused
+from ..base.options import ModuleOptions
 from ..cluster.names import is_terminating
 from ..copies.job_runner import JobRunner
 from ..copies.verification import list_files_with_hashes
@@ -34,7 +35,7 @@ STORES_SEPARATE_COPY, NEEDS_SECRET = False, False
 LOCATION_FIELDS: tuple[str, ...] = ("name", "content", "handle", "driver")
 
 
-def validate_params(params: Options) -> None:
+def validate_params(params: ModuleOptions) -> None:
     """Do nothing, because this method has no options to validate."""
 
 

@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping
 
 Object = dict[str, t.Any]  # a Kubernetes API object, or a part of one
 ReadOnlyDict = Mapping[str, t.Any]  # an Object that the function does not modify
-Options = Mapping[str, t.Any]  # a module's parameters
+Options = Mapping[str, t.Any]  # a dictionary that the user has given, or its argument spec
 Log = Callable[[str], None]  # writes one progress line
 
 # The progress file's path plus this suffix is a lock file. The reader locks it while ansible-playbook runs.

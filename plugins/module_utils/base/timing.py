@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from .aliases import Options
+from .options import ModuleOptions
 
 STABLE_SECONDS = 10
 STEP_TIMEOUT_SECONDS = 900
@@ -31,10 +31,10 @@ class Timing:
     stuck_timeout: float = STUCK_TIMEOUT_SECONDS
 
 
-def read_timing_options(params: Options) -> dict[str, t.Any]:
-    """Return the fields of ``Timing`` from a module's parameters."""
+def read_timing_options(params: ModuleOptions) -> dict[str, t.Any]:
+    """Return the fields of ``Timing`` from a module's options."""
     return {
-        "stable_seconds": params["stable_seconds"],
-        "step_timeout": params["step_timeout"],
-        "stuck_timeout": params.get("wait_patience", STUCK_TIMEOUT_SECONDS),
+        "stable_seconds": params.stable_seconds,
+        "step_timeout": params.step_timeout,
+        "stuck_timeout": params.wait_patience,
     }

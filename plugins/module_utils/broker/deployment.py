@@ -73,7 +73,9 @@ class Deployment(BrokerOperation):
         self.overrides: Options = overrides or {}
         self.adopts, self.size = False, ""
         self._is_restore = is_restore
-        self._may_resize = ctx.params.get("in_place", True)  # new resources may be applied to the running pod
+        self._may_resize = (
+            ctx.options.in_place is not False
+        )  # new resources may be applied to the running pod
 
     def list_steps(self) -> list[str]:
         """Plan the broker's objects, login, volume and pod."""
@@ -82,7 +84,7 @@ class Deployment(BrokerOperation):
         self._plan_pod()
         self._stored_certificate = certificate_copy.read_copy(self.members.mqtt)
         self._certificate = self._stored_certificate.update(
-            find_tls_secret(self.ctx, self._desired, self._changes), self.ctx.params.get("include_secrets")
+            find_tls_secret(self.ctx, self._desired, self._changes), self.ctx.options.include_secrets
         )
         return self._describe_steps()
 
@@ -128,7 +130,7 @@ class Deployment(BrokerOperation):
         )
         self._pod = in_place.plan_pod(ctx, current, desired, self._may_resize and not must_restart)
         self._needs_start = must_restart or self._pod.needs_start
-        self._may_switch = ctx.params.get("in_place", False) and not must_restart
+        self._may_switch = bool(ctx.options.in_place) and not must_restart
         if self._needs_start:
             raise_if_terminating(ctx, self.settings.name)
         self._precautions = (
@@ -358,8 +360,8 @@ def _check_settings(
         )
     files = ServerFiles.from_tls_secret(config, find_tls_secret(ctx, desired, changes))
     precautions = plan_precautions(ctx, members, current, desired, files, needs_start)
-    if ctx.params["action"] == "deploy":
-        _warn_about_undeclared_settings(ctx, members, config, ctx.params["config"])
+    if ctx.options.action == "deploy":
+        _warn_about_undeclared_settings(ctx, members, config, ctx.options.config or {})
     return precautions
 
 

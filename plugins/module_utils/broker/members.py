@@ -81,7 +81,7 @@ def read_members(ctx: ModuleContext, must_be_healthy: bool = True) -> Members:
         )
     observer = create_observer(ctx, profile)
     is_stuck, started_at = StuckDetector(STUCK_TIMEOUT_SECONDS, summarize_standstill), time.monotonic()
-    timeout_seconds = STUCK_TIMEOUT_SECONDS if must_be_healthy else ctx.params.get("step_timeout", 0)
+    timeout_seconds = STUCK_TIMEOUT_SECONDS if must_be_healthy else ctx.options.step_timeout
     for _attempt in poll_until_timeout(max(timeout_seconds, STUCK_TIMEOUT_SECONDS), 1.0):
         observation = observer.observe()
         health = evaluation.evaluate_health(observation, build_health_limits(ctx, profile))

@@ -80,7 +80,7 @@ class Removal(BrokerOperation):
         """
         ctx, members = self.ctx, self.members
         registered = members.mqtt.list_brokers()
-        named = set(filter(None, map(str.strip, ctx.params["discard_messages"])))
+        named = set(filter(None, map(str.strip, ctx.options.discard_messages)))
         objects = [*find_objects(ctx), *find_pvcs(ctx)]
         is_valid = named and all(name.removeprefix("broker-").isdecimal() and "-" in name for name in named)
         if not is_valid and (registered or objects):

@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from functools import cached_property
 
-from ..base.aliases import Object, Options
+from ..base.aliases import Object
+from ..base.options import ModuleOptions
 from ..k8s.client import Kube
 from . import object_defaults
 
@@ -14,11 +15,11 @@ from . import object_defaults
 class DefaultsInjector:
     """Adds labels, annotations and pod settings to each object before it is created."""
 
-    def __init__(self, kube: Kube, params: Options) -> None:
+    def __init__(self, kube: Kube, params: ModuleOptions) -> None:
         self._kube = kube
         self._params = params
-        self._namespace = str(params["namespace"])
-        self._name = str(params["name"])
+        self._namespace = params.namespace
+        self._name = params.name
 
     @cached_property
     def _statefulset(self) -> Object | None:
@@ -49,7 +50,7 @@ class DefaultsInjector:
     def _build_defaults(self) -> object_defaults.ObjectDefaults:
         return object_defaults.inherit_from_statefulset(
             self._statefulset,
-            object_defaults.parse_object_default_options(self._params),
+            object_defaults.read_object_defaults(self._params),
             self._read_service_selectors(),
         )
 

@@ -15,6 +15,7 @@ from dataclasses import dataclass, field
 
 from ..base.aliases import Object, Options
 from ..base.errors import BadInput
+from ..base.options import ModuleOptions
 from ..k8s.namespace_limits import fit_resources_to_limit_ranges
 from ..k8s.objects import replace_pod_template
 from ..k8s.option_validation import stringify_values
@@ -83,6 +84,11 @@ class ObjectDefaults:
     # For containers that specify no resources.
     resources: Object = field(default_factory=lambda: DEFAULT_HELPER_RESOURCES)
     member_selectors: tuple[StringMap, ...] = ()  # label selectors that a helper pod must not match
+
+
+def read_object_defaults(options: ModuleOptions) -> ObjectDefaults:
+    """Return the defaults in a module's top-level options."""
+    return parse_object_default_options(options.select(OBJECT_DEFAULTS_SPEC))
 
 
 def parse_object_default_options(params: Options) -> ObjectDefaults:

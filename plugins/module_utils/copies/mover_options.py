@@ -53,7 +53,7 @@ def build_rclone_config(ctx: ModuleContext, labels: Mapping[str, str], pod_spec:
     :param pod_spec: the spec of the members' pod template. The Jobs run as the same user as the members, or
         with the project's UID if OpenShift assigns one.
     """
-    params = ctx.params
+    params = ctx.options
     server_container = views.find_server_container(pod_spec, names.MEMBER_CONTAINER) if pod_spec else {}
     project_uid = None
     with contextlib.suppress(PcError):
@@ -64,10 +64,8 @@ def build_rclone_config(ctx: ModuleContext, labels: Mapping[str, str], pod_spec:
         security_context=build_helper_pod_security_context(
             pod_spec, server_container, DEFAULT_RUN_AS_USER if project_uid is None else project_uid
         ),
-        images={
-            "rclone": validate_pinned_image("rclone_image", params["rclone_image"], DEFAULT_RCLONE_IMAGE)
-        },
-        resources=validate_resources("mover_resources", params["mover_resources"]),
+        images={"rclone": validate_pinned_image("rclone_image", params.rclone_image, DEFAULT_RCLONE_IMAGE)},
+        resources=validate_resources("mover_resources", params.mover_resources),
     )
 
 
@@ -75,18 +73,18 @@ def build_data_mover_config(
     ctx: ModuleContext, labels: Mapping[str, str], pod_spec: Object
 ) -> DataMoverConfig:
     """Return the settings for Jobs that run rclone or restic, including the restic repository."""
-    params = ctx.params
+    params = ctx.options
     mover = build_rclone_config(ctx, labels, pod_spec)
     return replace(
         mover,
         images={
-            "restic": validate_pinned_image("restic_image", params["restic_image"], DEFAULT_RESTIC_IMAGE),
+            "restic": validate_pinned_image("restic_image", params.restic_image, DEFAULT_RESTIC_IMAGE),
             **mover.images,
         },
-        repository=validate_repository(params["repository"] or ""),
-        secret_name=params["secret"] or get_default_secret_name(ctx.name),
-        ca_certificate=_load_ca_certificates(params["ca"] or ""),
-        service_account=_validate_service_account(params["service_account"] or ""),
+        repository=validate_repository(params.repository or ""),
+        secret_name=params.secret or get_default_secret_name(ctx.name),
+        ca_certificate=_load_ca_certificates(params.ca or ""),
+        service_account=_validate_service_account(params.service_account or ""),
     )
 
 

@@ -36,7 +36,7 @@ def parse_discard_messages_option(ctx: ModuleContext, pods: Sequence[str] | None
     :raises BadInput: an entry is not the name of a pod of this StatefulSet.
     """
     ordinals = set()
-    for pod in filter(None, map(str.strip, ctx.params["discard_messages"] if pods is None else pods)):
+    for pod in filter(None, map(str.strip, ctx.options.discard_messages if pods is None else pods)):
         ordinal = parse_non_negative_int(pod.rpartition("-")[2])
         if ordinal is None or pod != f"{ctx.name}-{ordinal}":
             hint = f"Set ``pc_discard_messages`` to pod names such as {ctx.name}-1, separated by commas."
@@ -59,11 +59,11 @@ def build_volume_copier(
     )
     copies_live_files = copies_files or (
         statefulset
-        and not ctx.params["snapshot_class"]
+        and not ctx.options.snapshot_class
         and not ctx.profile.identity_files  # such a server never starts on a copy
         and StorageObserver(ctx.kube, ctx.namespace, ctx.name).is_sure_of_no_snapshot_class()
     )
     copier = LiveFileCopier if copies_live_files else VolumeCopier
     return copier(
-        ctx.kube, create_operation_observer(ctx), ctx.params["snapshot_class"], ctx.log, ctx.waiter, mover
+        ctx.kube, create_operation_observer(ctx), ctx.options.snapshot_class, ctx.log, ctx.waiter, mover
     )

@@ -6,8 +6,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ..base.aliases import Object, Options
+from ..base.aliases import Object
 from ..base.errors import raise_first
+from ..base.options import ModuleOptions
 from ..cluster.layout import check_layout_is_known
 from ..cluster.names import check_no_controller_owner
 from ..k8s.client import Kube
@@ -40,7 +41,7 @@ AUTH_SPEC: dict[str, t.Any] = {
 }
 
 
-def create_kube_client(params: Options, read_only: bool) -> Kube:
+def create_kube_client(params: ModuleOptions, read_only: bool) -> Kube:
     """Return a new Kubernetes API client for the module's connection options.
 
     The client raises Refused as soon as it reads a StatefulSet that this module must not touch. That is early
@@ -48,8 +49,8 @@ def create_kube_client(params: Options, read_only: bool) -> Kube:
 
     :param read_only: the module changes nothing, so another controller may own the StatefulSet.
     """
-    kube = Kube({name: params[name] for name in AUTH_SPEC}, params["request_timeout"])
-    managed = ("StatefulSet", params["namespace"], params["name"])
+    kube = Kube(params.select(AUTH_SPEC), params.request_timeout)
+    managed = ("StatefulSet", params.namespace, params.name)
 
     def check_statefulset(kind: str, obj: Object) -> None:
         meta = obj["metadata"]

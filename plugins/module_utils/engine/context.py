@@ -12,18 +12,18 @@ from functools import cached_property
 
 from ..base.aliases import Object
 from ..base.errors import PcError, Refused
+from ..base.options import ModuleOptions
 from ..base.progress import Progress
 from ..base.wait import Waiter
 from ..cluster.defaults_injector import DefaultsInjector
 from ..cluster.names import AUTO_PROFILE, choose_profile
-from ..cluster.object_defaults import LABELS_SPEC
 from ..k8s.client import Kube
 from ..k8s.http.pod_routes import PodRoutes
 from ..k8s.login.auth import read_connection_settings
 from ..k8s.rbac.check import require_permissions
 from ..k8s.rbac.model import Need, Target
 from ..server.profiles import PROFILES, Profile
-from .connection import create_kube_client
+from .connection import AUTH_SPEC, create_kube_client
 
 CLUSTER_SPEC: dict[str, t.Any] = {
     "namespace": {"type": "str", "default": "robustmq"},
@@ -63,9 +63,9 @@ class Lock(t.Protocol):
 
 @dataclass(frozen=True)
 class ModuleContext:
-    """Everything that a module's code works with: parameters, API client, progress log, waiter and lock."""
+    """Everything that a module's code works with: options, API client, progress log, waiter and lock."""
 
-    params: dict[str, t.Any]
+    options: ModuleOptions
     check_mode: bool
     read_only: bool = False  # the module does not change the StatefulSet or its members
     needs: Sequence[Need] = ()  # the permissions to check before the first request
@@ -79,31 +79,33 @@ class ModuleContext:
     @property
     def namespace(self) -> str:
         """The cluster's namespace."""
-        return str(self.params["namespace"])
+        return self.options.namespace
 
     @property
     def name(self) -> str:
         """The StatefulSet's name."""
-        return str(self.params["name"])
+        return self.options.name
 
     def with_check_mode(self, check_mode: bool) -> ModuleContext:
         """Return this context in or out of check mode. Both share the API client, lock and warnings."""
         return self._derive(check_mode=check_mode)
 
-    def with_params(self, **params: t.Any) -> ModuleContext:
-        """Return this context with further options, for another module's operation that runs as a step."""
-        return self._derive(params=self.params | params)
+    def with_options(self, options: ModuleOptions) -> ModuleContext:
+        """Return this context with other options: completed ones, or those of an operation that is a step."""
+        other = self._derive(options=options)
+        vars(other)["progress"] = self.progress
+        return other
 
     def _derive(self, **changes: t.Any) -> ModuleContext:
         other = replace(self, **changes)
-        shared = ("kube", "profile", "object_defaults", "username")
+        shared = ("kube", "profile", "object_defaults", "username", "_pod_routes")
         vars(other).update({name: value for name, value in vars(self).items() if name in shared})
         return other
 
     def identify_cluster(self) -> tuple[str, str, str]:
         """Return the API server's URL, the namespace and the name. Unusable settings give an empty URL."""
         try:
-            url = read_connection_settings(self.params, os.environ).host
+            url = read_connection_settings(self.options.select(AUTH_SPEC), os.environ).host
         except PcError:
             url = ""
         return url, self.namespace, self.name
@@ -111,7 +113,7 @@ class ModuleContext:
     @cached_property
     def progress(self) -> Progress:
         """The writer for progress lines."""
-        return Progress(self.params.get("progress_file"), self.check_mode)
+        return Progress(self.options.progress_file, self.check_mode)
 
     def log(self, line: str) -> None:
         """Write one progress line."""
@@ -138,9 +140,7 @@ class ModuleContext:
     @property
     def permission_target(self) -> Target:
         """The namespaces and the name to which the module's permissions apply."""
-        drill_namespace = self.params.get("scratch") or self.params.get("variables", {}).get(
-            "pc_drill_namespace"
-        )
+        drill_namespace = self.options.scratch or self.options.variables.get("pc_drill_namespace")
         return Target(self.namespace, self.name, str(drill_namespace or ""))
 
     def require_permissions(self, *needs: Need) -> None:
@@ -149,9 +149,9 @@ class ModuleContext:
 
     def create_api_client(self) -> Kube:
         """Return a client with its own connections, for a thread that must not wait for other requests."""
-        kube = create_kube_client(self.params, self.read_only)
+        kube = create_kube_client(self.options, self.read_only)
         kube.pod_router.routes = self._pod_routes
-        if LABELS_SPEC.keys() <= self.params.keys():
+        if self.options.labels is not None:
             kube.inject_defaults = self._add_object_defaults
         return kube
 
@@ -175,7 +175,7 @@ class ModuleContext:
     @cached_property
     def object_defaults(self) -> DefaultsInjector:
         """The labels, annotations and pod settings of every object that the module creates."""
-        return DefaultsInjector(self.kube, self.params)
+        return DefaultsInjector(self.kube, self.options)
 
     @cached_property
     def profile(self) -> Profile:
@@ -187,7 +187,7 @@ class ModuleContext:
 
     def choose_server_profile(self, statefulset: Object | None) -> Profile:
         """Return the server profile for a StatefulSet that was already read."""
-        return choose_profile(statefulset, self.params["profile"])
+        return choose_profile(statefulset, self.options.profile)
 
     @property
     def lock(self) -> Lock:
@@ -202,7 +202,7 @@ class ModuleContext:
     @cached_property
     def waiter(self) -> Waiter:
         """The polling helper. It times out after ``step_timeout``."""
-        return Waiter(self.params["step_timeout"])
+        return Waiter(self.options.step_timeout)
 
     @property
     def lease_loss_description(self) -> str:

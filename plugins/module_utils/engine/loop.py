@@ -250,7 +250,7 @@ class LoopOperation(Operation, t.Generic[S]):
 
 def save_receipt_and_event(ctx: ModuleContext, receipt: Receipt, ending: Ending) -> tuple[str, list[Reason]]:
     """Return the path of the receipt's file, and a warning for each write that has failed."""
-    path, concerns = receipts_and_events.save_receipt(ctx.kube, receipt, ctx.params.get("receipt_dest", ""))
+    path, concerns = receipts_and_events.save_receipt(ctx.kube, receipt, ctx.options.receipt_dest)
     return path, [*concerns, *_write_event(ctx, ending)]
 
 

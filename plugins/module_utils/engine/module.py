@@ -14,6 +14,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 from ..base.aliases import PROGRESS_FILE_VARIABLE, Options
 from ..base.errors import BadInput, PcError, Refused, raise_first
+from ..base.options import ModuleOptions
 from ..base.reasons import get_hint
 from ..base.redact import Redactor, redact_url, sanitize_line, sanitize_result
 from ..base.run_guard import guard_run
@@ -179,7 +180,7 @@ def _call_or_return_error(work: Callable[[], dict[str, t.Any]]) -> dict[str, t.A
 def run(
     work: Callable[[ModuleContext], dict[str, t.Any]],
     spec: dict[str, t.Any],
-    read_only: bool | Callable[[Options], bool] = False,
+    read_only: bool | Callable[[ModuleOptions], bool] = False,
     needs: ListNeeds | None = None,
 ) -> None:
     """Run ``work`` with a module context and exit with its result. Any exception becomes a module failure.
@@ -207,9 +208,9 @@ def run(
         if module.spelling_errors:
             raise module.spelling_errors[0]
         reject_negative_numbers(options, module.params)
-        is_read_only = read_only(module.params) if callable(read_only) else read_only
         progress_file = module.params.get("progress_file") or os.environ.get(PROGRESS_FILE_VARIABLE)
-        params = {**module.params, **contents, "progress_file": progress_file}
+        params = ModuleOptions.from_params({**module.params, **contents, "progress_file": progress_file})
+        is_read_only = read_only(params) if callable(read_only) else read_only
         list_needs = needs or (None if is_read_only else for_operation)
         ctx = ModuleContext(params, module.check_mode, is_read_only, list_needs(params) if list_needs else ())
         with guard_run(ctx), remind_while_silent(ctx):
@@ -248,7 +249,7 @@ def run_in_process(
             params["kubeconfig"] = kubeconfig.content
             secrets.update(auth.find_kubeconfig_secrets(kubeconfig.content))
         kubectl = kubectl_commands.build_kubectl_prefix(params, os.environ)
-        return work(ModuleContext(params, check_mode=False, read_only=True))
+        return work(ModuleContext(ModuleOptions.from_params(params), check_mode=False, read_only=True))
 
     result = _call_or_return_error(check_options_and_work)
     if isinstance(result, PcError):

@@ -32,6 +32,6 @@ def build_health_limits(ctx: ModuleContext, profile: Profile | None = None) -> H
 
     A module that lacks one of these options gets the default threshold.
     """
-    max_lag = ctx.params.get("max_lag", HealthLimits.max_lag)
-    min_free_percent = ctx.params.get("min_free_percent") or 0
+    max_lag = ctx.options.max_lag
+    min_free_percent = ctx.options.min_free_percent or 0
     return HealthLimits(max_lag, (profile or ctx.profile).quorum_ack_stale_ms, min_free_percent)

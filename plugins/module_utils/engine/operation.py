@@ -87,7 +87,7 @@ def is_operation_confirmed(ctx: ModuleContext) -> bool:
 
     :raises BadInput: ``confirm`` is set to a different name.
     """
-    confirmation = ctx.params["confirm"]
+    confirmation = ctx.options.confirm
     if confirmation not in ("", ctx.name):
         hint = "Set ``pc_confirm`` to the name of the StatefulSet."
         raise BadInput(

@@ -57,7 +57,7 @@ def read_step_options(ctx: ModuleContext) -> StepOptions:
     The step timeout is increased if a restarted member of this server version needs longer to reconnect.
     """
     limits = replace(build_health_limits(ctx), min_free_percent=0)  # the observer does not measure volumes
-    timing = StepOptions(limits, **read_timing_options(ctx.params))
+    timing = StepOptions(limits, **read_timing_options(ctx.options))
     timeout = model.compute_effective_step_timeout(
         timing.step_timeout, ctx.profile.reconnect_seconds, timing.stable_seconds
     )

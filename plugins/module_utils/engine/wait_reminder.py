@@ -54,7 +54,7 @@ def remind_while_silent(ctx: ModuleContext, silence_seconds: float = SILENCE_SEC
                 )
                 lookup.start()
 
-    if ctx.params.get("progress_file"):
+    if ctx.options.progress_file:
         threading.Thread(target=remind_until_ended, daemon=True).start()
     try:
         yield

@@ -87,8 +87,8 @@ def is_egress_restricted(policies: Iterable[Object], cluster: ClusterSpec) -> bo
 
 def build_network_policy(
     cluster: ClusterSpec,
-    clients: list[Object],
-    http_clients: list[Object],
+    clients: Sequence[Object],
+    http_clients: Sequence[Object],
     api_servers: Sequence[ApiServerSource],
     egress_restricted: bool = False,
     engine_ports: Sequence[int] = (),

@@ -12,7 +12,8 @@ import hashlib
 import typing as t
 from collections.abc import Mapping
 
-from ..base.aliases import Object, Options
+from ..base.aliases import Object
+from ..base.options import ModuleOptions, StatefulSetOptions
 from ..cluster import object_defaults, sizing
 from ..cluster.names import (
     DEFAULT_PVC_TEMPLATE,
@@ -47,7 +48,7 @@ class TemplateFacts(t.NamedTuple):
 NO_FACTS = TemplateFacts()
 
 
-def validate_options(cluster: ClusterSpec, params: Options, is_image_specified: bool = True) -> None:
+def validate_options(cluster: ClusterSpec, params: ModuleOptions, is_image_specified: bool = True) -> None:
     """Validate the module options.
 
     This runs early, when only the StatefulSet has been read to detect the server profile.
@@ -56,11 +57,11 @@ def validate_options(cluster: ClusterSpec, params: Options, is_image_specified: 
         a server version, because the members may keep their current image.
     :raises BadInput: an option is invalid.
     """
-    storage = params["storage"]
-    config = params["config"]
-    sts_options = params["statefulset"]
+    storage = params.storage
+    config = params.config
+    sts_options = params.statefulset
     object_defaults.reject_selector_label_override(
-        cluster.labels, object_defaults.parse_object_default_options(params)
+        cluster.labels, object_defaults.read_object_defaults(params)
     )
 
     if storage:
@@ -71,17 +72,17 @@ def validate_options(cluster: ClusterSpec, params: Options, is_image_specified: 
         version = parse_image_version(params) if is_image_specified else None
         deploy_config.render_config_files(cluster, config["values"], config["log_level"], version)
     if sts_options:
-        settings.validate_image(sts_options["image"])
+        settings.validate_image(settings.get_server_image(params))
         admin_credentials.validate_secret_name(cluster, sts_options["admin_secret"])
         deploy_config.validate_user_env(cluster.profile, sts_options["env"])
         build_statefulset(cluster, sts_options, cluster.config_map_name, {})
         sizing.reject_limit_below_idle_use(sizing.MEMBER, cluster.profile, sts_options["resources"] or {})
 
 
-def list_option_warnings(cluster: ClusterSpec, params: Options) -> list[str]:
+def list_option_warnings(cluster: ClusterSpec, params: ModuleOptions) -> list[str]:
     """Return warnings about options that are valid but may not have the intended effect."""
-    config = params["config"]
-    sts_options = params["statefulset"]
+    config = params.config
+    sts_options = params.statefulset
     profile = cluster.profile
     warnings = []
 
@@ -114,7 +115,7 @@ def list_option_warnings(cluster: ClusterSpec, params: Options) -> list[str]:
     return warnings
 
 
-def parse_image_version(params: Options) -> Version | None:
+def parse_image_version(params: ModuleOptions) -> Version | None:
     """Return the server version in the tag of the ``image`` option; None if it is unknown."""
     return versions.parse_image_version(settings.get_server_image(params))
 
@@ -178,7 +179,7 @@ def build_pdb(cluster: ClusterSpec) -> Object:
 
 def build_statefulset(
     cluster: ClusterSpec,
-    options: Options,
+    options: StatefulSetOptions,
     config_map: str,
     files: Mapping[str, str],
     facts: TemplateFacts = NO_FACTS,
@@ -223,7 +224,11 @@ def build_statefulset(
 
 
 def _fill_in_defaults(
-    cluster: ClusterSpec, options: Options, config_map: str, files: Mapping[str, str], facts: TemplateFacts
+    cluster: ClusterSpec,
+    options: StatefulSetOptions,
+    config_map: str,
+    files: Mapping[str, str],
+    facts: TemplateFacts,
 ) -> TemplateOptions:
     """Return a deployment's options for the pod template, in which each omitted option has its default."""
     profile, running_spec, metadata = cluster.profile, facts.running_spec, facts.metadata

@@ -9,11 +9,10 @@ from __future__ import annotations
 
 import re
 import typing as t
-from collections.abc import MutableMapping
 from dataclasses import dataclass
 
-from ..base.aliases import Options
 from ..base.errors import BadInput
+from ..base.options import ModuleOptions
 from ..cluster.names import build_selector_labels
 from ..cluster.sizing import MEMBER
 from ..k8s.option_validation import validate_pinned_image
@@ -137,10 +136,10 @@ class ClusterSpec:
         }
 
 
-def parse_cluster_spec(params: Options, profile: Profile) -> ClusterSpec:
+def parse_cluster_spec(params: ModuleOptions, profile: Profile) -> ClusterSpec:
     """Validate the namespace, name and replica count, and return the ClusterSpec."""
     for option, max_length in (("namespace", 63), ("name", MAX_CLUSTER_NAME_LENGTH)):
-        value = str(params[option])
+        value = getattr(params, option)
         if not _DNS_LABEL_PATTERN.fullmatch(value) or len(value) > max_length:
             hint = (
                 f"Use at most {max_length} lower-case letters, digits and dashes. Start and end with a"
@@ -149,8 +148,8 @@ def parse_cluster_spec(params: Options, profile: Profile) -> ClusterSpec:
             raise BadInput(
                 option, value, "it is not a valid Kubernetes name, or it is too long.", hint, "name_invalid"
             )
-    replicas = DEFAULT_REPLICAS if params["replicas"] is None else require_odd_replicas(params["replicas"])
-    return ClusterSpec(params["namespace"], params["name"], replicas, params["cluster_domain"], profile)
+    replicas = DEFAULT_REPLICAS if params.replicas is None else require_odd_replicas(params.replicas)
+    return ClusterSpec(params.namespace, params.name, replicas, params.cluster_domain, profile)
 
 
 def require_odd_replicas(replicas: int) -> int:
@@ -166,18 +165,11 @@ def validate_image(value: str) -> str:
     return validate_pinned_image("image", value, DEFAULT_IMAGE)
 
 
-def get_server_image(params: Options) -> str:
+def get_server_image(params: ModuleOptions) -> str:
     """Return the image of the ``statefulset`` option, or else of the ``config`` option; empty if unset."""
-    return str((params["statefulset"] or params["config"] or {}).get("image") or "")
+    return str((params.statefulset or params.config or {}).get("image") or "")
 
 
-def apply_default_image(sts_options: MutableMapping[str, t.Any] | None, profile: Profile) -> bool:
-    """Set the ``image`` option to the profile's default image if the user left it unset.
-
-    Return False if the default was applied, and True otherwise.
-    """
-    if not sts_options or sts_options["image"]:
-        return True
-    is_published = profile.name == detect_profile_from_image(DEFAULT_IMAGE)
-    sts_options["image"] = DEFAULT_IMAGE if is_published else CONTRACT_IMAGE
-    return False
+def choose_default_image(profile: Profile) -> str:
+    """Return the image of a new cluster whose user names none."""
+    return DEFAULT_IMAGE if profile.name == detect_profile_from_image(DEFAULT_IMAGE) else CONTRACT_IMAGE

@@ -17,6 +17,7 @@ import typing as t
 from collections.abc import Callable
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.connection import AUTH_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.context import (
     CLUSTER_SPEC,
@@ -68,7 +69,12 @@ def collect_bundle(cluster: Cluster, dest: pathlib.Path, **options: t.Any) -> Ob
         for name, option in spec.items()
     }
     return collect_support_bundle(
-        ModuleContext({**defaults, "namespace": cluster.namespace, "dest": str(dest), **options}, False)
+        ModuleContext(
+            ModuleOptions.from_params(
+                {**defaults, "namespace": cluster.namespace, "dest": str(dest), **options}
+            ),
+            False,
+        )
     )
 
 

@@ -14,6 +14,7 @@ from collections.abc import Callable, Iterator
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.pvc_check.run import (
     check_pvcs,
@@ -36,7 +37,12 @@ def run_pvc_check(cluster: Cluster, **options: t.Any) -> Object:
     module_defaults = {name: option.get("default") for name, option in pc_pvc_check.SPEC.items()}
     try:
         return check_pvcs(
-            ModuleContext({**DEFAULTS, **module_defaults, "namespace": cluster.namespace, **options}, False)
+            ModuleContext(
+                ModuleOptions.from_params(
+                    {**DEFAULTS, **module_defaults, "namespace": cluster.namespace, **options}
+                ),
+                False,
+            )
         )
     except PcError as exc:
         return {"reason": exc.reason, **exc.partial_result}

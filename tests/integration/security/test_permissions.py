@@ -10,6 +10,7 @@ from collections.abc import Callable
 from unittest import mock
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs, table
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.check import (
@@ -211,9 +212,13 @@ def check_error_names_the_role_file_to_apply(cluster: Cluster, account: Operator
 
     # Without the list of rules, as with another authorizer, the access reviews give the same answer.
     kube, target = Kube({"kubeconfig": account.kubeconfig}), Target(cluster.namespace, NAME)
-    missing = find_missing_permissions(kube, target, needs.for_operation({}))
+    missing = find_missing_permissions(kube, target, needs.for_operation(ModuleOptions.from_params({})))
     with mock.patch.object(kube, "list_rules", return_value=[]):
-        assert find_missing_permissions(kube, target, needs.for_operation({})) == missing != {}
+        assert (
+            find_missing_permissions(kube, target, needs.for_operation(ModuleOptions.from_params({})))
+            == missing
+            != {}
+        )
 
     account.replace_roles("operator")
     cluster.play_successfully("upgrade", "--check", **variables)

@@ -14,6 +14,7 @@ from unittest import mock
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes import drain
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.connection import AUTH_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.context import (
@@ -80,7 +81,7 @@ def drain_member(namespace: str, ordinal: int | None, check_mode: bool = False, 
         mock.patch.object(node_changes, "needs_detach", return_value=True),
         mock.patch.object(drain_run, "_verify_drained_nodes", return_value=[node]),
     ):
-        ctx = ModuleContext(params | options, check_mode)
+        ctx = ModuleContext(ModuleOptions.from_params(params | options), check_mode)
         return {**drain_run.restart_or_drain(ctx), "warnings": ctx.warnings}
 
 

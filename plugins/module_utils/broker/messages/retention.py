@@ -76,9 +76,7 @@ def plan_retention(
     ctx: ModuleContext, members: Members, broker: Broker | None, is_on_broker: bool
 ) -> RetentionPlan:
     """Return the plan for the option ``message_retention``, and warn if new topics would ignore it."""
-    plan = decide_retention(
-        read_stored_seconds(members), ctx.params.get("message_retention"), broker, is_on_broker
-    )
+    plan = decide_retention(read_stored_seconds(members), ctx.options.message_retention, broker, is_on_broker)
     cause = members.image_facts.explain_unusable_duty(members.container["image"], MESSAGE_RETENTION)
     if cause and plan.seconds < plan.stored_seconds:
         hint = "Unset ``pc_broker_message_retention``."

@@ -36,7 +36,7 @@ def approve_image(
     :raises Refused: the cluster must not get this image.
     """
     ctx, image, running = trial.ctx, trial.image, trial.running_images
-    allows_unknown = ctx.params["allow_unknown_version"]
+    allows_unknown = ctx.options.allow_unknown_version
     try:
         lines = trial.carry_out(is_required=not allows_unknown and bool(running.keys() - {image}))
     finally:
@@ -46,7 +46,7 @@ def approve_image(
     if member_images:
         raise_first(trial.facts.check_rolling_update(member_images, image, running))
     if text := rules.explain_missing_rollback(trial.facts, image, running):
-        for error in check_recent_backup(ctx, ctx.params.get("backup_max_age") or FRESH_BACKUP_HOURS):
+        for error in check_recent_backup(ctx, ctx.options.backup_max_age or FRESH_BACKUP_HOURS):
             raise Refused(error.reason, f"{text} {error}")
         ctx.warnings.append(f"storage_format_moved: {text}")
     return members, lines

@@ -42,7 +42,7 @@ def build_stop_annotation(broker: Broker, cause: str, now: float) -> dict[str, s
 
 def describe_running_operation(ctx: ModuleContext) -> str:
     """Return the cause of a restart that a step of the module's operation needs."""
-    return " ".join(filter(None, (ctx.locks[0].operation, ctx.params.get("action"))))
+    return " ".join(filter(None, (ctx.locks[0].operation, ctx.options.action)))
 
 
 def is_stopped_for_offline_upgrade(broker: Broker) -> bool:

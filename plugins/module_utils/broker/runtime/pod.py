@@ -64,7 +64,7 @@ def require_broker(ctx: ModuleContext, name: str) -> Broker:
 def choose_python_image(ctx: ModuleContext, members: Members, broker: Broker) -> str:
     """Return the agent's image for the broker's next start: the option's, the members', or the broker's."""
     return (
-        agent.validate_python_image(ctx.params.get("agent_image"))
+        agent.validate_python_image(ctx.options.agent_image)
         or agent.get_python_image(members.statefulset["spec"]["template"]["spec"])
         or agent.get_python_image(broker.template["spec"])
         or agent.DEFAULT_PYTHON_IMAGE

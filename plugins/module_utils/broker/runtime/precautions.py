@@ -97,8 +97,8 @@ def plan_precautions(
         if agent.get_python_image(current.template["spec"]) != choose_python_image(ctx, members, current):
             changes.append("agent")
     else:  # the defaults need no trial
-        name_by_option = {"config": "pc_broker_config", "tls_secret": _CERTIFICATE}
-        changes = [name for option, name in name_by_option.items() if ctx.params[option]]
+        given = {"pc_broker_config": ctx.options.config, _CERTIFICATE: ctx.options.tls_secret}
+        changes = [name for name, value in given.items() if value]
     return Precautions(current, desired, files if needs_start and changes else None, to_save, changes)
 
 

@@ -13,7 +13,6 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from ...base.errors import Refused, retry_on_conflict
-from ...base.timing import STUCK_TIMEOUT_SECONDS
 from ...base.wait import describe_wait
 from ...cluster import pvc_findings
 from ...cluster.broker_names import get_pod_name, get_pvc_name
@@ -102,9 +101,9 @@ class GrowthPlan(t.NamedTuple):
         return pvc
 
 
-def parse_size(ctx: ModuleContext, option: str) -> str:
-    """Return the size in this module option; empty if the option is unset."""
-    return validate_size(option, ctx.params[option]) if ctx.params[option] else ""
+def parse_size(option: str, size: str | None) -> str:
+    """Return the size that a module option has; empty if the option is unset."""
+    return validate_size(option, size) if size else ""
 
 
 def plan_growth(ctx: ModuleContext, name: str, broker: Broker | None, size: str) -> GrowthPlan:
@@ -198,7 +197,7 @@ def _read_pvc_with_event(ctx: ModuleContext, name: str) -> Pvc | None:
 
 
 def _get_stuck_timeout(ctx: ModuleContext) -> float:
-    return float(ctx.params.get("wait_patience", STUCK_TIMEOUT_SECONDS))
+    return float(ctx.options.wait_patience)
 
 
 def _choose_online_timeout(ctx: ModuleContext, pvc: Pvc) -> float:

@@ -171,7 +171,7 @@ def _choose_volume(
 
 
 def _is_discarded(ctx: ModuleContext) -> bool:
-    return f"broker-{BROKER_ID}" in ctx.params.get("discard_messages", ())
+    return f"broker-{BROKER_ID}" in ctx.options.discard_messages
 
 
 def _plan_discard(members: Members, name: str, unusable_pvc: Object | None) -> VolumePlan:

@@ -66,7 +66,7 @@ class ImageTrial:
 
     @property
     def _timeout_seconds(self) -> int:
-        return int(self.ctx.params.get("image_timeout") or IMAGE_TIMEOUT_SECONDS)
+        return int(self.ctx.options.image_timeout or IMAGE_TIMEOUT_SECONDS)
 
     def _assume_passed(self) -> ImageFacts:
         return self.facts.assume_passed(self.image, self.running_images.keys() - {self.image})

@@ -20,7 +20,6 @@ from ...base.aliases import Object
 from ...base.errors import Forbidden, InvalidObject, PcError, Refused, end_sentence
 from ...base.reasons import get_rule
 from ...base.run_guard import cleaning_up
-from ...base.timing import STEP_TIMEOUT_SECONDS, STUCK_TIMEOUT_SECONDS
 from ...base.wait import StuckDetector, Waiter, describe_wait
 from ...cluster import names, node_search, views
 from ...cluster.server_exit import explain_exit
@@ -234,9 +233,9 @@ class _Test:
 
     def _wait_for_start(self, pod: Object, container: str) -> Object:
         """Return the pod once the container has been started."""
-        params, problem = self.ctx.params, ""
-        is_stuck = StuckDetector[str](params.get("wait_patience", STUCK_TIMEOUT_SECONDS), lambda code: code)
-        for current, _pods in self._poll(pod, params.get("step_timeout", STEP_TIMEOUT_SECONDS)):
+        params, problem = self.ctx.options, ""
+        is_stuck = StuckDetector[str](params.wait_patience, lambda code: code)
+        for current, _pods in self._poll(pod, params.step_timeout):
             pod, state = current, get_container_status(current, container).get("state", {})
             if state.keys() & {"running", "terminated"} and pod["status"].get("podIP"):
                 return pod

@@ -38,17 +38,15 @@ LIST_HINT = "To list the backups and kept volumes, run the ``backup`` playbook w
 class KeptStorageOptions(t.NamedTuple):
     """The options of a run that lists or deletes backups and kept volumes."""
 
-    names_to_delete: list[str]  # as the user typed them; empty to list only
+    names_to_delete: Sequence[str]  # as the user typed them; empty to list only
     repository: str
     signing_key_file: str | None
 
 
 def list_or_delete_kept_storage(ctx: ModuleContext) -> Object:
     """Return the result of ``pc_backup`` with ``list_kept`` or ``delete_kept``. No backup is created."""
-    params = ctx.params
-    options = KeptStorageOptions(
-        params["delete_kept"], params["repository"] or "", params["signing_key_file"]
-    )
+    params = ctx.options
+    options = KeptStorageOptions(params.delete_kept, params.repository or "", params.signing_key_file)
     requested = list(dict.fromkeys(map(str.strip, options.names_to_delete)))
     if not requested:
         return {"changed": False, "removed": [], **_KeptStorage(ctx, options).describe()}

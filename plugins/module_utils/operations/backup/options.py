@@ -9,8 +9,9 @@ import typing as t
 
 from ...backups.catalog import DEFAULT_SCHEDULED_RETENTION, RetentionPolicy
 from ...backups.methods import DEFAULT_METHOD, METHODS, REPOSITORY_METHOD
-from ...base.aliases import Object, Options
+from ...base.aliases import Object
 from ...base.errors import BadInput
+from ...base.options import ModuleOptions
 from ...cluster.schedule_names import JOB_VARIABLE
 from ...cluster.volumes.observe import StorageObserver
 from ...copies.jobs import validate_repository
@@ -38,16 +39,16 @@ BACKUP_SPEC: dict[str, t.Any] = {
 }
 
 
-def parse_options(params: Options) -> BackupOptions:
+def parse_options(params: ModuleOptions) -> BackupOptions:
     """Validate the module parameters and return them as backup options.
 
     :raises BadInput: the parameters are invalid or contradict each other.
     """
-    method_name = params["method"] or (REPOSITORY_METHOD if params["repository"] else DEFAULT_METHOD)
+    method_name = params.method or (REPOSITORY_METHOD if params.repository else DEFAULT_METHOD)
     method = METHODS[method_name]
-    source = plan.resolve_source(params["source"])
+    source = plan.resolve_source(params.source)
     method.validate_params(params)
-    validate_repository(params["repository"] or "")
+    validate_repository(params.repository or "")
 
     if not method.STORES_SEPARATE_COPY and source != "snapshot":
         supported_methods = " or ".join(
@@ -59,7 +60,7 @@ def parse_options(params: Options) -> BackupOptions:
             f"this backup source works only with the {supported_methods} backup method.",
             f"Unset ``pc_backup_source``, or set ``pc_backup_method`` to {supported_methods}.",
         )
-    if source == "live" and not params["grade_c"]:
+    if source == "live" and not params.grade_c:
         raise BadInput(
             "source",
             source,
@@ -72,33 +73,31 @@ def parse_options(params: Options) -> BackupOptions:
     return BackupOptions(
         method=method_name,
         source=source,
-        ordinal=params["ordinal"],
-        allow_small=params["allow_small"],
-        snapshot_class=params["snapshot_class"],
-        should_verify=params["verify"],
+        ordinal=params.ordinal,
+        allow_small=params.allow_small,
+        snapshot_class=params.snapshot_class,
+        should_verify=params.verify,
         retention=_choose_retention(params, is_scheduled),
         is_scheduled=is_scheduled,
-        signing_key_file=params["signing_key_file"],
-        includes_secrets=params.get("include_secrets"),
+        signing_key_file=params.signing_key_file,
+        includes_secrets=params.include_secrets,
     )
 
 
-def _choose_retention(params: Options, is_scheduled: bool) -> RetentionPolicy:
-    last, daily, weekly = counts = [params[f"keep_{rule}"] for rule in ("last", "daily", "weekly")]
+def _choose_retention(params: ModuleOptions, is_scheduled: bool) -> RetentionPolicy:
+    last, daily, weekly = counts = (params.keep_last, params.keep_daily, params.keep_weekly)
     if is_scheduled and all(count is None for count in counts):
         return DEFAULT_SCHEDULED_RETENTION
     return RetentionPolicy(last or 0, daily or 0, weekly or 0)
 
 
-def choose_method_without_snapshots(ctx: ModuleContext, params: Options) -> Object:
+def choose_method_without_snapshots(ctx: ModuleContext, params: ModuleOptions) -> Object:
     """Return the options that replace snapshots on storage that has none; empty if nothing is replaced.
 
     A user's own choice stays, and so does the default if the VolumeSnapshotClasses cannot be read.
     """
-    is_left_open = (
-        params["method"] != DEFAULT_METHOD and params["source"] == "auto" and not params["snapshot_class"]
-    )
-    if not is_left_open or not params["repository"]:
+    is_left_open = params.method != DEFAULT_METHOD and params.source == "auto" and not params.snapshot_class
+    if not is_left_open or not params.repository:
         return {}
     if not StorageObserver(ctx.kube, ctx.namespace, ctx.name).is_sure_of_no_snapshot_class():
         return {}

@@ -27,8 +27,8 @@ class PasswordRotation(Operation):
 
     def __init__(self, ctx: ModuleContext) -> None:
         super().__init__(ctx)
-        restic.validate_params(ctx.params)
-        if ctx.params["list_kept"] or ctx.params["delete_kept"]:
+        restic.validate_params(ctx.options)
+        if ctx.options.list_kept or ctx.options.delete_kept:
             hint = "Unset ``pc_list_kept`` and ``pc_delete_kept`` for this run."
             raise BadInput("rotate_password", True, "the same run cannot list or delete backups.", hint)
 

@@ -51,9 +51,9 @@ Step: t.TypeAlias = Callable[[BackupRun, Member | None], Object]
 
 def run_backup(ctx: ModuleContext) -> Object:
     """Return the result of ``pc_backup``."""
-    if ctx.params["rotate_password"]:
+    if ctx.options.rotate_password:
         return run_operation(PasswordRotation(ctx))
-    if ctx.params["list_kept"] or ctx.params["delete_kept"]:
+    if ctx.options.list_kept or ctx.options.delete_kept:
         return list_or_delete_kept_storage(ctx)
     return run_operation(Backup(ctx))
 
@@ -65,9 +65,9 @@ class Backup(Operation):
 
     def __init__(self, ctx: ModuleContext) -> None:
         super().__init__(ctx)
-        parse_options(ctx.params)  # bad input needs no request
-        self._chosen_method = choose_method_without_snapshots(ctx, ctx.params)
-        self._options = parse_options({**ctx.params, **self._chosen_method})
+        parse_options(ctx.options)  # bad input needs no request
+        self._chosen_method = choose_method_without_snapshots(ctx, ctx.options)
+        self._options = parse_options(replace(ctx.options, **self._chosen_method))
         self.stops_members = self._options.source == "cold"
         self._store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
         self._difference: Refused | None = None  # why an ordinary backup is impossible
@@ -75,7 +75,7 @@ class Backup(Operation):
     def plan(self) -> Plan:
         """Read the signing keys, and find what interrupted backups have left."""
         ctx = self.ctx
-        if ctx.params["source"] == "auto" and ctx.params["repository"]:
+        if ctx.options.source == "auto" and ctx.options.repository:
             ctx.require_permissions(*needs.NEEDS_BY_BACKUP_SOURCE[self._options.source])
         # Read the keys first, so that the cleanup never deletes a signed backup.
         signing_keys = self._store.read_signing_keys(self._options.signing_key_file)
@@ -143,7 +143,7 @@ class Backup(Operation):
         raise self._copy_differing_members(step, refusal) from refusal
 
     def _preview(self, backup_run: BackupRun, member: Member | None) -> Object:
-        if self.ctx.params.get("open_storage"):
+        if self.ctx.options.open_storage:
             backup_run.method.prepare_storage(backup_run.runner, backup_run.ref)
         preview = build_check_mode_result(backup_run, t.cast(Member, member))
         return {"changed": True, "state": "planned", **self._describe(backup_run, member), **preview}

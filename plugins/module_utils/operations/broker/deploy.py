@@ -34,8 +34,8 @@ class Deploy(Deployment):
         """Apply the module's options to the broker's settings, and plan the deployment."""
         ctx = self.ctx
         self.settings, self._is_new = _read_desired_settings(ctx, self.members)
-        self.overrides, self.adopts = ctx.params["config"], ctx.params["adopt"]
-        self.size = parse_size(ctx, "storage_size")
+        self.overrides, self.adopts = ctx.options.config or {}, ctx.options.adopt
+        self.size = parse_size("storage_size", ctx.options.storage_size)
         return super().list_steps()
 
     def check_steps(self) -> None:
@@ -59,7 +59,7 @@ class Deploy(Deployment):
 
 def _read_desired_settings(ctx: ModuleContext, members: Members) -> tuple[BrokerSettings, bool]:
     """Return the broker's settings with the module's options applied, and whether the broker is new."""
-    params = ctx.params
+    params = ctx.options
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
     name = broker.name if broker else _choose_name(ctx, members)
     plan.check_no_other_broker(members, name)
@@ -72,10 +72,10 @@ def _read_desired_settings(ctx: ModuleContext, members: Members) -> tuple[Broker
         )
 
     settings = read_settings(ctx.kube, ctx.namespace, name)
-    settings = settings._replace(tls_secret=params["tls_secret"] or settings.tls_secret)
-    settings = plan.apply_expose_option(ctx.kube, settings, params["expose"], params["service_type"] or "")
-    if params["resources"]:
-        resources = validate_resources("resources", params["resources"])
+    settings = settings._replace(tls_secret=params.tls_secret or settings.tls_secret)
+    settings = plan.apply_expose_option(ctx.kube, settings, params.expose, params.service_type or "")
+    if params.resources:
+        resources = validate_resources("resources", params.resources)
         if sizing.get_memory_limit_bytes(resources) != sizing.get_memory_limit_bytes(
             dict(settings.resources)
         ):

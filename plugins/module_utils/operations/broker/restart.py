@@ -85,13 +85,11 @@ class DeadNodeRelease(BrokerOperation):
     def observe(self) -> None:
         """Read the broker."""
         ctx = self.ctx
-        self._node, self._started_at = ctx.params["node_off"], time.monotonic()
+        self._node, self._started_at = ctx.options.node_off or "", time.monotonic()
         raise_if_restore_unfinished(ctx)
-        if ctx.params["action"] not in ("deploy", "restart"):
+        if ctx.options.action not in ("deploy", "restart"):
             hint = "Unset ``pc_node_off`` or ``pc_broker_action``."
-            raise BadInput(
-                "node_off", self._node, f"the action {ctx.params['action']} does not use it.", hint
-            )
+            raise BadInput("node_off", self._node, f"the action {ctx.options.action} does not use it.", hint)
         self._broker = require_managed_broker(ctx)
 
     def list_steps(self) -> list[str]:

@@ -31,7 +31,7 @@ ACTIONS: Mapping[str, Callable[[ModuleContext], BrokerOperation]] = {
 
 def run_action(ctx: ModuleContext) -> Object:
     """Carry out the option ``action``, and return the module's result."""
-    operation = (DeadNodeRelease if ctx.params["node_off"] else ACTIONS[ctx.params["action"]])(ctx)
+    operation = (DeadNodeRelease if ctx.options.node_off else ACTIONS[ctx.options.action or "deploy"])(ctx)
     result = run_operation(operation)
     concerns = [reason.to_dict("code", "message") for reason in _list_warnings(operation.members)]
     return {**result, "concerns": concerns}

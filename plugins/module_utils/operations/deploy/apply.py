@@ -9,8 +9,9 @@ from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import replace
 
-from ...base.aliases import Object, Options
+from ...base.aliases import Object
 from ...base.errors import Refused, raise_first
+from ...base.options import ModuleOptions, StatefulSetOptions
 from ...cluster import members as cluster_members
 from ...cluster import names, object_defaults
 from ...cluster.broker_names import get_login_secret_name
@@ -44,7 +45,7 @@ from ...render import (
 )
 from ...render.changes import ObjectChange, is_externally_created
 from ...render.preserved_settings import ActiveConfigs
-from ...render.settings import ClusterSpec
+from ...render.settings import ClusterSpec, get_server_image
 from ...render.storage_class import encrypt_by_default
 from ...render.template_fields import copy_fields
 from . import config_plan, convergence, existing_objects, plan, volume_safety
@@ -52,13 +53,13 @@ from .plan import DeployFacts
 from .startup import bootstrap, member_startup, unused_volumes
 
 
-def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> DeployFacts:
+def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: ModuleOptions) -> DeployFacts:
     """Read everything that the deployment plan depends on, with parallel requests."""
     # This request goes first, so that an unreachable API server is reported once and not by every request.
     kube.read_server_version()
-    storage = params["storage"]
-    sts_options = params["statefulset"]
-    needs_namespace = sts_options or params["config"]
+    storage = params.storage
+    sts_options = params.statefulset
+    needs_namespace = sts_options or params.config
     class_name = ""
     if storage:
         class_name = storage["name"]
@@ -92,7 +93,7 @@ def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> Depl
         )
         admin_secret_future = submit_if(
             sts_options,
-            lambda: admin_secret.read_or_generate_secret(kube, cluster, sts_options["admin_secret"]),
+            lambda: admin_secret.read_or_generate_secret(kube, cluster, params.members["admin_secret"]),
         )
         storage_class_future = submit_if(class_name, kube.get, "StorageClass", class_name)
         drivers_future = submit_if(storage, kube.list_objects, "CSIDriver")
@@ -168,15 +169,15 @@ def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> Depl
     return replace(facts, needs_bootstrap=plan.needs_bootstrap(cluster, facts, bool(sts_options)))
 
 
-def build_desired_objects(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> list[Object]:
+def build_desired_objects(cluster: ClusterSpec, params: ModuleOptions, facts: DeployFacts) -> list[Object]:
     """Return the Kubernetes objects that the module options ask for, in the order in which to write them.
 
     :raises BadInput: an option is invalid.
     :raises Refused: the members' ConfigMap does not exist yet.
     """
-    storage = params["storage"]
-    config = params["config"]
-    sts_options = params["statefulset"]
+    storage = params.storage
+    config = params.config
+    sts_options = params.statefulset
     objects: list[Object] = []
 
     if storage:
@@ -189,7 +190,7 @@ def build_desired_objects(cluster: ClusterSpec, params: Options, facts: DeployFa
                 desired_class, facts.storage_class, storage, facts.statefulset is not None
             )
         )
-    if (config or sts_options) and params["create_namespace"] and facts.namespace is None:
+    if (config or sts_options) and params.create_namespace and facts.namespace is None:
         objects.append(render.build_namespace(cluster))
     if config:
         objects += config_plan.build_desired_config_maps(cluster, params, facts)
@@ -227,25 +228,27 @@ def build_desired_objects(cluster: ClusterSpec, params: Options, facts: DeployFa
     return [*objects, statefulset]
 
 
-def _build_desired_statefulset(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> Object:
+def _build_desired_statefulset(cluster: ClusterSpec, params: ModuleOptions, facts: DeployFacts) -> Object:
     config_map_name, files = config_plan.resolve_mounted_config(cluster, params, facts)
     secret_name = admin_credentials.get_secret_name_for_template(cluster, facts.admin_secret, files)
-    options = params["statefulset"]
+    options = params.members
     if options["pre_stop"] is None:
-        options = {**options, "pre_stop": facts.addresses.pre_stop}
-    metadata = object_defaults.parse_object_default_options(params)
+        options = options | {"pre_stop": facts.addresses.pre_stop}
+    metadata = object_defaults.read_object_defaults(params)
     duties, _warnings = choose_member_duties(cluster, params, facts)
     template_facts = render.TemplateFacts(secret_name, facts.get_member_pod_spec(), metadata, duties)
     # Where the members can be spread depends on the rest of their pod template.
     draft = render.build_statefulset(cluster, options, config_map_name, files, template_facts)
     template_facts = template_facts._replace(
-        spread_constraints=plan.choose_spread_constraints(cluster, draft, params["storage"], facts)
+        spread_constraints=plan.choose_spread_constraints(cluster, draft, params.storage, facts)
     )
     desired = render.build_statefulset(cluster, options, config_map_name, files, template_facts)
 
     current = facts.statefulset
     if current and agent_update.is_due(current) and not explain_kept_agent(cluster, params, facts):
-        image_facts = ImageFacts.from_statefulset(cluster.profile, current).assume_passed(options["image"])
+        image_facts = ImageFacts.from_statefulset(cluster.profile, current).assume_passed(
+            get_server_image(params)
+        )
         member_duties.update_agent(image_facts, desired["spec"]["template"]["spec"])
     # A deployment must not change the partition of a rolling update that is in progress.
     if current is not None and not facts.is_first_start_unfinished:
@@ -259,18 +262,18 @@ def _build_desired_statefulset(cluster: ClusterSpec, params: Options, facts: Dep
     if _has_current_layout(cluster, facts):  # otherwise the end of the conversion writes the number
         desired["metadata"]["annotations"][LAYOUT_ANNOTATION] = str(LAYOUT)
     desired = object_defaults.apply_metadata_to_pvc_templates(desired, metadata, current)
-    desired = field_ownership.record_declared_fields(desired, current, params["statefulset"]["spread"])
+    desired = field_ownership.record_declared_fields(desired, current, options["spread"])
     if not facts.needs_bootstrap:
         return desired
     pvcs_with_data = volume_safety.list_pvcs_with_data(cluster, facts)
     return bootstrap.build_bootstrapping_statefulset(desired, current, pvcs_with_data)
 
 
-def explain_kept_agent(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> str:
+def explain_kept_agent(cluster: ClusterSpec, params: ModuleOptions, facts: DeployFacts) -> str:
     """Return a clause that says why this run does not replace an outdated agent; empty if it does."""
-    if params["adopt"] or plan.must_keep_existing_pod_template(cluster, facts):
+    if params.adopt or plan.must_keep_existing_pod_template(cluster, facts):
         return "pc_adopt keeps the pod template"
-    if not params["stage"]:
+    if not params.stage:
         return "the module option stage is not set"
     if facts.statefulset is None or facts.is_first_start or facts.needs_bootstrap or facts.is_scaled_in:
         return "not all members have started"
@@ -284,14 +287,14 @@ def _has_current_layout(cluster: ClusterSpec, facts: DeployFacts) -> bool:
 
 
 def choose_member_duties(
-    cluster: ClusterSpec, params: Options, facts: DeployFacts
+    cluster: ClusterSpec, params: ModuleOptions, facts: DeployFacts
 ) -> tuple[list[str], list[str]]:
     """Return the duties of the members' agent, and a warning for each that they cannot have."""
     config = config_plan.build_desired_member_config(cluster, params, facts)
     settings = preserved_settings.get_effective_settings(cluster.profile, config)
     can_restart = not (facts.orphaned_pods or facts.is_scaled_in)
     return member_duties.choose_duties(
-        cluster.profile, params["statefulset"], settings, facts.get_member_pod_spec(), can_restart
+        cluster.profile, params.members, settings, facts.get_member_pod_spec(), can_restart
     )
 
 
@@ -316,7 +319,7 @@ def dry_run_objects(
 def keep_pod_template_if_options_unchanged(
     kube: Kube,
     cluster: ClusterSpec,
-    params: Options,
+    params: ModuleOptions,
     facts: DeployFacts,
     changes: list[ObjectChange],
     force: bool,
@@ -330,7 +333,7 @@ def keep_pod_template_if_options_unchanged(
 
     :raises Refused: adopting the orphaned pods would restart them.
     """
-    if not params["statefulset"] or facts.is_first_start_unfinished:
+    if not params.statefulset or facts.is_first_start_unfinished:
         return changes, []
     sts_change = next(change for change in changes if change.desired["kind"] == "StatefulSet")
     if facts.orphaned_pods:
@@ -497,7 +500,7 @@ def _list_network_policies(kube: Kube, namespace: str) -> tuple[Object, ...]:
 def _find_api_server_sources(
     kube: Kube,
     cluster: ClusterSpec,
-    sts_options: Options | None,
+    sts_options: StatefulSetOptions | None,
     nodes: Iterable[Object] | None,
     policies: Iterable[Object],
 ) -> tuple[ApiServerSource, ...]:

@@ -5,8 +5,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from ...base.aliases import Object, Options
+from ...base.options import ModuleOptions
 from ...render import storage_class
 from ...render.ebs_parameters import ALL_EBS_PROVISIONERS
 from ...render.settings import DEFAULT_STORAGE_CLASS, STORAGE_SPEC, ClusterSpec
@@ -14,18 +16,21 @@ from . import existing_objects, plan
 from .plan import ClassChoice, DeployFacts
 
 
-def fill_in_class_names(params: Options) -> bool:
-    """Replace each empty StorageClass name in the options. Return whether ``choose_class`` must decide.
+def is_class_open(params: ModuleOptions) -> bool:
+    """Return whether ``choose_class`` must decide, because the user has named or described no StorageClass."""
+    storage, members = params.storage, params.statefulset
+    return bool(members and not members["storage_class"] and not (storage and _is_set(storage)))
 
-    It must not if the user has described a StorageClass that the deployment is to create.
-    """
-    storage, sts_options = params["storage"], params["statefulset"]
-    is_open = bool(sts_options) and not sts_options["storage_class"] and not (storage and _is_set(storage))
-    if storage:
-        storage["name"] = storage["name"] or DEFAULT_STORAGE_CLASS
-    if sts_options and not sts_options["storage_class"]:
-        sts_options["storage_class"] = storage["name"] if storage else DEFAULT_STORAGE_CLASS
-    return is_open
+
+def fill_in_class_names(params: ModuleOptions) -> ModuleOptions:
+    """Return the options without an empty StorageClass name."""
+    storage, members = params.storage, params.statefulset
+    name = (storage["name"] if storage else "") or DEFAULT_STORAGE_CLASS
+    return replace(
+        params,
+        storage=storage | {"name": name} if storage else None,
+        statefulset=members | {"storage_class": members["storage_class"] or name} if members else None,
+    )
 
 
 def _is_set(storage: Options) -> bool:

@@ -8,8 +8,9 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from functools import partial
 
-from ...base.aliases import Object, Options
+from ...base.aliases import Object
 from ...base.errors import Refused
+from ...base.options import ModuleOptions, StatefulSetOptions
 from ...cluster.volumes import data_annotations
 from ...k8s.option_validation import stringify_values
 from ...migrate import pvc_settings
@@ -26,14 +27,14 @@ from .plan import DeployFacts
 
 
 def resolve_mounted_config(
-    cluster: ClusterSpec, params: Options, facts: DeployFacts
+    cluster: ClusterSpec, params: ModuleOptions, facts: DeployFacts
 ) -> tuple[str, Mapping[str, str]]:
     """Return the name of the ConfigMap that the members mount, and its files."""
-    if params["config"]:
+    if params.config:
         mounted = build_desired_config_maps(cluster, params, facts)[-1]
         return mounted["metadata"]["name"], mounted["data"]
 
-    name = _resolve_config_map_name(cluster, params["statefulset"], facts)
+    name = _resolve_config_map_name(cluster, params.members, facts)
     config_map = facts.config_map or {}
     is_new = (facts.statefulset is None and not facts.orphaned_pods) or facts.server_never_ran
     matching_profiles = [
@@ -53,12 +54,14 @@ def resolve_mounted_config(
     return name, config_map.get("data", {})
 
 
-def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> list[Object]:
+def build_desired_config_maps(
+    cluster: ClusterSpec, params: ModuleOptions, facts: DeployFacts
+) -> list[Object]:
     """Return the ConfigMaps that the deployment should write.
 
     The existing files are kept if they have the same effect as the options.
     """
-    config, profile = params["config"], cluster.profile
+    config, profile = params.config or {}, cluster.profile
     version = render.parse_image_version(params)
 
     has_password = _keeps_or_gets_default(
@@ -149,13 +152,13 @@ def _can_use_dns_names(profile: Profile, facts: DeployFacts, settings: Settings)
 
 
 def _build_member_config_from_files(
-    params: Options, facts: DeployFacts, files: Mapping[str, str]
+    params: ModuleOptions, facts: DeployFacts, files: Mapping[str, str]
 ) -> MemberConfig:
     """Return the MemberConfig for these files, with the desired image and environment variables."""
-    sts_options = params["statefulset"]
+    sts_options = params.statefulset
     if sts_options:
         env = stringify_values("statefulset.env", sts_options["env"])
-        return MemberConfig("", files, sts_options["image"], env, not sts_options["config_versioned"])
+        return MemberConfig("", files, sts_options["image"] or "", env, not sts_options["config_versioned"])
     return next(iter(facts.active_configs.configs), MemberConfig("", {}, ""))._replace(files=files)
 
 
@@ -201,10 +204,10 @@ def _list_current_settings(cluster: ClusterSpec, facts: DeployFacts) -> list[Set
 
 
 def check_raft_group_counts_unchanged(
-    cluster: ClusterSpec, params: Options, facts: DeployFacts
+    cluster: ClusterSpec, params: ModuleOptions, facts: DeployFacts
 ) -> list[Refused]:
     """Check that the desired configuration keeps the number of raft groups; return one error per change."""
-    if not params["config"] and not params["statefulset"]:
+    if not params.config and not params.statefulset:
         return []
     settings = preserved_settings.get_effective_settings(
         cluster.profile, build_desired_member_config(cluster, params, facts)
@@ -224,12 +227,14 @@ def check_raft_group_counts_unchanged(
     ]
 
 
-def build_desired_member_config(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> MemberConfig:
+def build_desired_member_config(
+    cluster: ClusterSpec, params: ModuleOptions, facts: DeployFacts
+) -> MemberConfig:
     """Return the MemberConfig that results from the module options."""
     return _build_member_config_from_files(params, facts, resolve_mounted_config(cluster, params, facts)[1])
 
 
-def list_required_engine_ports(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> list[int]:
+def list_required_engine_ports(cluster: ClusterSpec, params: ModuleOptions, facts: DeployFacts) -> list[int]:
     """Return the engine ports in use now, and the port that members will use with these options."""
     if facts.server_never_ran:
         facts = replace(facts, active_configs=plan.NO_ACTIVE_CONFIGS)
@@ -245,7 +250,9 @@ def list_required_engine_ports(cluster: ClusterSpec, params: Options, facts: Dep
     )
 
 
-def _resolve_config_map_name(cluster: ClusterSpec, sts_options: Options, facts: DeployFacts) -> str:
+def _resolve_config_map_name(
+    cluster: ClusterSpec, sts_options: StatefulSetOptions, facts: DeployFacts
+) -> str:
     """Return the name of the existing ConfigMap that the pods should mount.
 
     This is used when the module is called without the ``config`` option, and so renders no ConfigMap.

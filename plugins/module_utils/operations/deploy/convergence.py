@@ -8,7 +8,8 @@ import typing as t
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from ...base.aliases import Object, Options
+from ...base.aliases import Object
+from ...base.options import ModuleOptions, StatefulSetOptions
 from ...cluster import object_defaults
 from ...cluster.names import DECLARED_FIELDS_ANNOTATION, LEFTOVER_FIELDS_ANNOTATION, get_operation_lease_name
 from ...cluster.policy_reader import find_monitoring_policy
@@ -112,7 +113,7 @@ def format_leftover_warnings(name: str, leftovers: Sequence[str], is_template_ch
 def plan_metadata_removal(
     kube: Kube,
     cluster: ClusterSpec,
-    params: Options,
+    params: ModuleOptions,
     changes: list[ObjectChange],
     earlier_fields: Iterable[str],
 ) -> list[ObjectChange]:
@@ -122,7 +123,7 @@ def plan_metadata_removal(
 
     :param earlier_fields: the names of the pod template fields that earlier runs have set.
     """
-    configured = object_defaults.parse_object_default_options(params)
+    configured = object_defaults.read_object_defaults(params)
     declared = {
         *(format_path(("labels", key)) for key in {**cluster.labels, **configured.labels}),
         *(format_path(("annotations", key)) for key in configured.annotations),
@@ -162,7 +163,9 @@ def _list_auxiliary_objects(kube: Kube, cluster: ClusterSpec) -> list[Object]:
     return objects
 
 
-def plan_deletion_of_disabled_objects(kube: Kube, cluster: ClusterSpec, sts_options: Options) -> list[Object]:
+def plan_deletion_of_disabled_objects(
+    kube: Kube, cluster: ClusterSpec, sts_options: StatefulSetOptions
+) -> list[Object]:
     """Return the NetworkPolicy and PodDisruptionBudget that this collection created and the options turn off.
 
     An object stays if another field manager has written to its spec, or while an operation blocks evictions
@@ -170,8 +173,12 @@ def plan_deletion_of_disabled_objects(kube: Kube, cluster: ClusterSpec, sts_opti
     Each deletion is sent as a dry run.
     """
     objects = []
-    for option, kind in (("network_policy", "NetworkPolicy"), ("disruption_budget", "PodDisruptionBudget")):
-        if sts_options[option]:
+    is_enabled_by_kind = {
+        "NetworkPolicy": sts_options["network_policy"],
+        "PodDisruptionBudget": sts_options["disruption_budget"],
+    }
+    for kind, is_enabled in is_enabled_by_kind.items():
+        if is_enabled:
             continue
         obj = kube.get(kind, cluster.name, cluster.namespace)
         if obj and not _can_delete(obj, cluster):

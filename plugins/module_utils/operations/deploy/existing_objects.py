@@ -5,11 +5,11 @@
 from __future__ import annotations
 
 import shlex
-import typing as t
-from collections.abc import Iterable, Iterator, MutableMapping
+from collections.abc import Iterable, Iterator
 
 from ...base.aliases import Object
 from ...base.errors import Refused
+from ...base.options import StatefulSetOptions
 from ...cluster import history
 from ...cluster.names import DEFAULT_PVC_TEMPLATE
 from ...cluster.volumes import data_annotations
@@ -165,38 +165,38 @@ def preserve_existing_fields(desired: Object, current: Object | None) -> Object:
 
 
 def keep_current_image(
-    sts_options: MutableMapping[str, t.Any], statefulset: Object | None, container_name: str
-) -> None:
-    """Set the ``image`` option to the StatefulSet's current image. Used if the user did not set an image."""
-    if statefulset:
-        sts_options["image"] = find_server_container(statefulset["spec"]["template"]["spec"], container_name)[
-            "image"
-        ]
+    members: StatefulSetOptions, statefulset: Object | None, container_name: str
+) -> StatefulSetOptions:
+    """Return the options with the StatefulSet's current image. Used if the user did not set an image."""
+    if not statefulset:
+        return members
+    container = find_server_container(statefulset["spec"]["template"]["spec"], container_name)
+    return members | {"image": container["image"]}
 
 
 def keep_current_storage_size(
-    sts_options: MutableMapping[str, t.Any] | None, statefulset: Object | None, pvcs: Iterable[Object]
-) -> None:
-    """Set an unset ``storage_size`` option to the StatefulSet's size, or else to that of the smallest PVC."""
-    if not sts_options or sts_options["storage_size"] is not None:
-        return
+    members: StatefulSetOptions, statefulset: Object | None, pvcs: Iterable[Object]
+) -> StatefulSetOptions:
+    """Return the options with a ``storage_size``: the user's, the StatefulSet's, or the smallest PVC's."""
+    if members["storage_size"] is not None:
+        return members
     templates = statefulset["spec"].get("volumeClaimTemplates") if statefulset else None
     sizes = [pvc["spec"]["resources"]["requests"]["storage"] for pvc in templates or pvcs]
-    sts_options["storage_size"] = min(sizes, key=parse_quantity, default=None)
+    return members | {"storage_size": min(sizes, key=parse_quantity, default=None)}
 
 
-def set_default_openshift_user(
-    sts_options: MutableMapping[str, t.Any] | None, namespace: Object | None, statefulset: Object | None
-) -> None:
-    """Set the ``user`` option to a UID that the OpenShift project allows, unless the option is already set.
+def add_openshift_user(
+    members: StatefulSetOptions, namespace: Object | None, statefulset: Object | None
+) -> StatefulSetOptions:
+    """Return the options with a ``user`` that the OpenShift project allows, unless the user has set one.
 
     :param statefulset: the existing StatefulSet, if its members have written data. Its UID is then kept.
     """
     project_uid = get_openshift_project_uid(namespace)
-    if not sts_options or sts_options["user"] is not None or project_uid is None:
-        return
+    if members["user"] is not None or project_uid is None:
+        return members
     pod_spec = statefulset["spec"]["template"]["spec"] if statefulset else {}
-    sts_options["user"] = (pod_spec.get("securityContext") or {}).get("runAsUser", project_uid)
+    return members | {"user": (pod_spec.get("securityContext") or {}).get("runAsUser", project_uid)}
 
 
 def check_unfinished_image_update(statefulset: Object, pvcs: Iterable[Object], image: str) -> Refused | None:

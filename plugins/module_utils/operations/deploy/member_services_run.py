@@ -24,7 +24,7 @@ def plan_addresses(ctx: ModuleContext, cluster: ClusterSpec, facts: DeployFacts)
     :raises BadInput: the server profile cannot have member Services.
     :raises Refused: the member Services are requested or in use, but cannot be written.
     """
-    kube, options = ctx.kube, ctx.params["statefulset"]
+    kube, options = ctx.kube, ctx.options.statefulset
     requested = options["member_services"] if options else None
     if requested and not member_services.is_supported(cluster.profile):
         problem = (
@@ -60,7 +60,7 @@ def plan_addresses(ctx: ModuleContext, cluster: ClusterSpec, facts: DeployFacts)
         return AddressPlan(warnings=(member_services.format_fallback_warning(refusals[0]),))
     raise_first(refusals)
 
-    engine_ports = config_plan.list_required_engine_ports(cluster, ctx.params, facts)
+    engine_ports = config_plan.list_required_engine_ports(cluster, ctx.options, facts)
     if handler is None:
         version = parse_kubernetes_version(str(kube.read_server_version().get("gitVersion", "")))
         handler = member_services.build_stop_delay_handler(version)
@@ -102,7 +102,7 @@ def _check_members_serve_no_clients(
     if plan.must_keep_existing_pod_template(cluster, facts):
         config = facts.active_configs.configs[0]
     else:
-        config = config_plan.build_desired_member_config(cluster, ctx.params, facts)
+        config = config_plan.build_desired_member_config(cluster, ctx.options, facts)
     roles = preserved_settings.parse_config(cluster.profile, config.files).get("roles")
     if not isinstance(roles, list) or "broker" not in roles:
         return []

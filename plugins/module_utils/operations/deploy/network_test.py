@@ -13,7 +13,7 @@ from .plan import DeployFacts
 
 def record_choice(ctx: ModuleContext) -> bool:
     """Record for the ``broker`` playbook whether the user accepts an open network. Return if that is new."""
-    if not ctx.params["statefulset"]["network_policy"]:
+    if not ctx.options.members["network_policy"]:
         return run.record(ctx, ctx.name, rules.OPEN_NETWORK)
     members = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
     return rules.get_record(members) == rules.OPEN_NETWORK and run.record(ctx, ctx.name, None)
@@ -27,8 +27,8 @@ def check_after_writes(ctx: ModuleContext, facts: DeployFacts) -> list[str]:
 
     :raises Refused: the members' ports are open, or the test could not run.
     """
-    options, before = ctx.params["statefulset"], facts.statefulset
-    if not (options["network_policy"] if options else ctx.params["record_claims"]):
+    options, before = ctx.options.statefulset, facts.statefulset
+    if not (options["network_policy"] if options else ctx.options.record_claims):
         return []
     if (
         options
@@ -39,7 +39,7 @@ def check_after_writes(ctx: ModuleContext, facts: DeployFacts) -> list[str]:
     members = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
     if not members or (options and not _was_running(facts)):
         return []
-    is_established = ctx.params["adopt"] or names.PVC_RECORD_ANNOTATION in get_annotations(before)
+    is_established = ctx.options.adopt or names.PVC_RECORD_ANNOTATION in get_annotations(before)
     with run.only_warn(ctx, is_repair=not (options and is_established)):
         return run.check_members(ctx, ctx.choose_server_profile(members), members)
     return []

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import copy
 import functools
 import typing as t
 from dataclasses import dataclass, field, replace
@@ -37,8 +36,8 @@ from ...k8s.lookups import drop_node_size_error_if_autoscaled
 from ...k8s.openshift import wait_for_uid_range
 from ...k8s.statefulset_patch import set_annotations
 from ...k8s.tested_versions import warn_if_kubernetes_too_old
-from ...migrate import agent_update, layout_1, stamp, storage_class
-from ...migrate.conversion import Conversion, ConversionEnd, finish_conversion, plan_conversion
+from ...migrate import agent_update, layout_1, storage_class
+from ...migrate.conversion import Conversion, ConversionEnd, finish_conversion
 from ...render import (
     active_config,
     admin_credentials,
@@ -55,7 +54,7 @@ from ...render.writes import apply_changes
 from ...server.shards import has_message_storage
 from . import (
     apply,
-    class_choice,
+    completion,
     config_plan,
     convergence,
     existing_objects,
@@ -105,7 +104,7 @@ class DeployPlan:
 
 def deploy(ctx: ModuleContext) -> Object:
     """Validate the options, check the preconditions, write the objects that differ, and return the result."""
-    if ctx.params["finish_conversion"]:
+    if ctx.options.finish_conversion:
         return run_operation(ConversionEnd(ctx))
     deployment = Deployment(ctx)
     result = run_operation(deployment)
@@ -120,19 +119,19 @@ class Deployment(Operation):
 
     def __init__(self, ctx: ModuleContext) -> None:
         super().__init__(ctx)
-        self._given_params = copy.deepcopy(ctx.params)  # planning fills in the options that are unset
-        params = ctx.params
+        self._given_ctx = ctx  # ``plan`` replaces ``ctx`` by one with the completed options
+        params = ctx.options
         member_startup.parse_cluster_options(params)  # bad input needs no request
-        self.uses_lease = bool(params["config"] or params["statefulset"] or not params["storage"])
+        self.uses_lease = bool(params.config or params.statefulset or not params.storage)
 
     def plan(self) -> Plan:
         """Dry-run every object. If none differs, also dry-run the steps that follow the writes.
 
         :raises Refused: a precondition failed.
         """
-        ctx = self.ctx
-        ctx.params.update(copy.deepcopy(self._given_params))
-        deploy_plan = self.deploy_plan = _build_plan(ctx)
+        request = completion.complete_request(self._given_ctx)
+        ctx = self.ctx = self._given_ctx.with_options(request.options)
+        deploy_plan = self.deploy_plan = _build_plan(ctx, request)
         if ctx.check_mode:
             result = _preview(ctx, deploy_plan)
             return Plan(result["changed"], result)
@@ -168,7 +167,7 @@ class Deployment(Operation):
         ):
             if _should_continue_bootstrap(ctx, deploy_plan):
                 self.changed |= run_operation(bootstrap_run.Bootstrap(ctx))["changed"]
-            if deploy_plan.facts.needs_bootstrap and ctx.params["statefulset"]:
+            if deploy_plan.facts.needs_bootstrap and ctx.options.statefulset:
                 bootstrap_run.permit_first_start(ctx)
         result = _finish(ctx, deploy_plan, revive_actions)
         self.changed |= result["changed"]
@@ -186,7 +185,7 @@ def _has_objects_to_write(ctx: ModuleContext, deploy_plan: DeployPlan) -> bool:
         or deploy_plan.conversion.is_due
         or facts.is_scaled_in
         or facts.is_first_start_unfinished
-        or (ctx.params["statefulset"] and (facts.is_first_start or facts.needs_bootstrap))
+        or (ctx.options.statefulset and (facts.is_first_start or facts.needs_bootstrap))
         or (_should_continue_bootstrap(ctx, deploy_plan) and _is_bootstrapping(ctx))
     )
 
@@ -194,7 +193,7 @@ def _has_objects_to_write(ctx: ModuleContext, deploy_plan: DeployPlan) -> bool:
 def _preview(ctx: ModuleContext, deploy_plan: DeployPlan) -> Object:
     """Return the result of check mode."""
     change = deploy_plan.deferred_template_change
-    if ctx.params["statefulset"] and deploy_plan.facts.is_first_start:
+    if ctx.options.statefulset and deploy_plan.facts.is_first_start:
         _test_first_image(ctx, deploy_plan, deploy_plan.statefulset_change)
     elif change and has_message_storage(deploy_plan.cluster.profile):
         warn_before_stopping(ctx, create_observer(ctx).observe())  # a real run warns when it stages
@@ -246,11 +245,11 @@ def _finish(ctx: ModuleContext, deploy_plan: DeployPlan, revive_actions: list[di
             "The broker gets its probes through one restart after the members', which disconnects"
             " all MQTT clients."
         )
-    if options := ctx.params["statefulset"]:
+    if options := ctx.options.statefulset:
         choices = {
             names.GUARD_ANNOTATION: "true" if options["guard_claims"] else None,
             reclaim_policy.CHOICE_ANNOTATION: "Delete"
-            if volume_safety.is_delete_requested(ctx.params)
+            if volume_safety.is_delete_requested(ctx.options)
             else None,
         }
         result["changed"] |= set_annotations(ctx.kube, ctx.namespace, ctx.name, choices, ctx.check_mode)
@@ -304,39 +303,19 @@ def _should_continue_bootstrap(ctx: ModuleContext, deploy_plan: DeployPlan) -> b
 
     A call that manages only the StorageClass or the ConfigMap does not start members.
     """
-    params = ctx.params
-    has_components = any(params[component] for component in settings.COMPONENTS_SPEC)
-    is_responsible = bool(params["statefulset"] and deploy_plan.facts.needs_bootstrap) or not has_components
-    return is_responsible and params["wait_timeout"] > 0 and not ctx.check_mode
+    params = ctx.options
+    has_components = params.storage or params.config or params.statefulset
+    is_responsible = bool(params.statefulset and deploy_plan.facts.needs_bootstrap) or not has_components
+    return is_responsible and params.wait_timeout > 0 and not ctx.check_mode
 
 
-def _build_plan(ctx: ModuleContext) -> DeployPlan:
-    """Read the cluster and return the plan, without changing anything.
+def _build_plan(ctx: ModuleContext, request: completion.Request) -> DeployPlan:
+    """Return the plan, without changing anything.
 
     :raises Refused: a precondition failed.
     """
-    params, sts_options = ctx.params, ctx.params["statefulset"]
-    cluster = member_startup.resolve_cluster_spec(ctx)
-    is_image_specified = settings.apply_default_image(sts_options, cluster.profile)
-    must_choose_class = class_choice.fill_in_class_names(params)
-    render.validate_options(cluster, params, is_image_specified)
-    # A deployment defines the object defaults itself and does not inherit them from the StatefulSet.
-    ctx.object_defaults.inherit_from_statefulset(None)
-    facts = replace(apply.read_deploy_facts(ctx.kube, cluster, params), is_image_specified=is_image_specified)
-    if must_choose_class:
-        facts = _choose_storage_class(ctx, cluster, facts)
-    if sts_options and facts.statefulset is None:
-        facts = replace(facts, namespace=wait_for_uid_range(ctx.kube, facts.namespace))
-    existing_objects.set_default_openshift_user(
-        sts_options, facts.namespace, None if facts.is_first_start_unfinished else facts.statefulset
-    )
-    if not is_image_specified:
-        existing_objects.keep_current_image(sts_options, facts.statefulset, cluster.profile.container_name)
-    existing_objects.keep_current_storage_size(
-        sts_options, facts.statefulset, facts.list_member_pvcs(cluster)
-    )
-
-    conversion = _plan_conversion(ctx, cluster, facts)
+    params, cluster, facts, conversion = request
+    sts_options = params.statefulset
     deploy_plan = replace(_check_preconditions_and_dry_run(ctx, cluster, facts), conversion=conversion)
     raise_first(conversion.check(changes_template=bool(deploy_plan.deferred_template_change)))
     if deploy_plan.deferred_template_change and facts.is_scaled_in:
@@ -347,17 +326,18 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
                 )
             ]
         )
-    if deploy_plan.deferred_template_change and not params["stage"]:
+    if deploy_plan.deferred_template_change and not params.stage:
         raise_first([plan.build_template_changed_error(deploy_plan.deferred_template_change)])
     if (
         deploy_plan.deferred_template_change
         and deploy_plan.deferred_template_change.current
-        and not is_image_specified
+        and sts_options
+        and not facts.is_image_specified
     ):
         refusal = existing_objects.check_unfinished_image_update(
             deploy_plan.deferred_template_change.current,
             facts.list_reusable_pvcs(cluster),
-            sts_options["image"],
+            settings.get_server_image(ctx.options),
         )
         raise_first([refusal] if refusal else [])
     if sts_options:
@@ -371,38 +351,11 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
         deploy_plan.changes = convergence.plan_metadata_removal(
             ctx.kube, cluster, params, deploy_plan.changes, [*recorded, *deploy_plan.leftover_fields]
         )
-    if sts_options and facts.namespace is not None and not params["adopt"]:
+    if sts_options and facts.namespace is not None and not params.adopt:
         deploy_plan.disabled_objects = convergence.plan_deletion_of_disabled_objects(
             ctx.kube, cluster, sts_options
         )
     return deploy_plan
-
-
-def _plan_conversion(
-    ctx: ModuleContext, cluster: settings.ClusterSpec, facts: plan.DeployFacts
-) -> Conversion:
-    """Return the conversion of a running cluster, and put its values into the options."""
-    options, statefulset = ctx.params["statefulset"], facts.statefulset
-    if not options or statefulset is None or facts.is_first_start or facts.is_scaled_in:
-        return Conversion()
-    keeps_template = plan.must_keep_existing_pod_template(cluster, facts) or (
-        ctx.params["adopt"] and not stamp.is_outdated(statefulset)
-    )
-    conversion = plan_conversion(ctx, cluster, statefulset, options, keeps_template)
-    options.update(conversion.options)
-    return conversion
-
-
-def _choose_storage_class(
-    ctx: ModuleContext, cluster: settings.ClusterSpec, facts: plan.DeployFacts
-) -> plan.DeployFacts:
-    """Return the facts with the choice. If that is an existing StorageClass, also put it into the options."""
-    choice = class_choice.choose_class(cluster, facts, creates_class=bool(ctx.params["storage"]))
-    if choice.name is None:
-        return replace(facts, class_choice=choice)
-    ctx.params["storage"], ctx.params["statefulset"]["storage_class"] = None, choice.name
-    chosen = ctx.kube.get("StorageClass", choice.name) if choice.name else None
-    return replace(facts, class_choice=choice, storage_class=chosen)
 
 
 def _list_size_warnings(deploy_plan: DeployPlan) -> list[str]:
@@ -414,7 +367,7 @@ def _warn_about_kept_agent(ctx: ModuleContext, deploy_plan: DeployPlan) -> list[
     """Return a warning if the members keep an outdated agent. Any restart would replace that agent."""
     if deploy_plan.template_change or not agent_update.is_due(deploy_plan.facts.statefulset):
         return []
-    cause = apply.explain_kept_agent(deploy_plan.cluster, ctx.params, deploy_plan.facts)
+    cause = apply.explain_kept_agent(deploy_plan.cluster, ctx.options, deploy_plan.facts)
     text = (
         f"agent_outdated: The members keep the agent of an earlier release, because {cause}. When that has"
         " changed, run the deploy playbook again."
@@ -430,12 +383,13 @@ def _dry_run_in_new_namespace(
     On OpenShift the members' default user is known only now, so the objects are built again.
     """
     cluster, facts = deploy_plan.cluster, replace(deploy_plan.facts, namespace={})
-    if sts_options := ctx.params["statefulset"]:
+    if sts_options := ctx.options.statefulset:
         namespace = wait_for_uid_range(ctx.kube, ctx.kube.get("Namespace", ctx.namespace))
-        existing_objects.set_default_openshift_user(sts_options, namespace, None)
+        members = existing_objects.add_openshift_user(sts_options, namespace, None)
+        ctx = ctx.with_options(replace(ctx.options, statefulset=members))
         facts = replace(facts, addresses=member_services_run.plan_addresses(ctx, cluster, facts))
         deploy_plan.facts = replace(deploy_plan.facts, addresses=facts.addresses)
-        desired = apply.build_desired_objects(cluster, ctx.params, facts)
+        desired = apply.build_desired_objects(cluster, ctx.options, facts)
         objects = [obj for obj in desired if "namespace" in obj["metadata"]]
     return apply.dry_run_objects(ctx.kube, cluster, objects, facts, deploy_plan.force_conflicts)
 
@@ -452,14 +406,14 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
     apply_changes(ctx.kube, first_changes, deploy_plan.force_conflicts)
     for obj in deploy_plan.disabled_objects:
         ctx.kube.delete(obj)
-    cluster, facts, sts_options = deploy_plan.cluster, deploy_plan.facts, ctx.params["statefulset"]
+    cluster, facts, sts_options = deploy_plan.cluster, deploy_plan.facts, ctx.options.statefulset
     member_services_run.apply_addresses(ctx, cluster, facts)
     if (
         sts_options
         and facts.needs_bootstrap
-        and bootstrap.supports_split_brain_guard(cluster.profile, sts_options["image"])
+        and bootstrap.supports_split_brain_guard(cluster.profile, settings.get_server_image(ctx.options))
     ):
-        name, files = config_plan.resolve_mounted_config(cluster, ctx.params, facts)
+        name, files = config_plan.resolve_mounted_config(cluster, ctx.options, facts)
         bootstrap_run.make_config_map_mutable(
             ctx.kube, cluster, name, files, bootstrap.get_replicas_to_resume_with(facts.statefulset)
         )
@@ -482,7 +436,7 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
 
 def _test_first_image(ctx: ModuleContext, deploy_plan: DeployPlan, change: ObjectChange) -> ImageFacts:
     """Return what the image of a new StatefulSet can do."""
-    cluster, image = deploy_plan.cluster, ctx.params["statefulset"]["image"]
+    cluster, image = deploy_plan.cluster, settings.get_server_image(ctx.options)
     facts = ImageFacts.from_statefulset(cluster.profile, change.current or change.desired)
     if facts.is_listed(image):
         return facts
@@ -491,7 +445,7 @@ def _test_first_image(ctx: ModuleContext, deploy_plan: DeployPlan, change: Objec
 
     is_recovery = bool(deploy_plan.facts.list_reusable_pvcs(cluster))  # the image has written those volumes
     trial = ImageTrial(ctx, facts, change.desired, image)
-    for line in trial.carry_out(is_required=not (ctx.params["allow_unknown_version"] or is_recovery)):
+    for line in trial.carry_out(is_required=not (ctx.options.allow_unknown_version or is_recovery)):
         ctx.log(f"plan: {line}")
     return trial.facts
 
@@ -507,7 +461,7 @@ def _test_and_write_first_statefulset(
         facts, change.desired["spec"]["template"]["spec"], current
     )
     enforcement.delete_leftovers(ctx)
-    is_tested = ctx.params["statefulset"]["network_policy"] and deploy_plan.facts.has_no_data(cluster)
+    is_tested = ctx.options.members["network_policy"] and deploy_plan.facts.has_no_data(cluster)
     digest = is_tested and enforcement.check_before_first_start(ctx, cluster.profile, change.desired)
     apply_changes(ctx.kube, changes, deploy_plan.force_conflicts)
     if digest:
@@ -520,7 +474,7 @@ def _will_restart_broker(ctx: ModuleContext, deploy_plan: DeployPlan, change: Ob
     """Return whether the broker gets its probes after this change of the members' StatefulSet."""
     facts = ImageFacts.from_statefulset(deploy_plan.cluster.profile, change.dry_run_result)
     if deploy_plan.template_change:
-        facts = facts.assume_passed(ctx.params["statefulset"]["image"])
+        facts = facts.assume_passed(settings.get_server_image(ctx.options))
     broker = (
         find_managed_broker(ctx.kube, ctx.namespace, ctx.name) if has_message_storage(facts.profile) else None
     )
@@ -556,7 +510,7 @@ def _finish_deployment_and_build_result(
 
     This deletes the unused ConfigMap and Secret copies, and records the members' PVCs in annotations.
     """
-    params, sts_options = ctx.params, ctx.params["statefulset"]
+    params, sts_options = ctx.options, ctx.options.statefulset
     cluster, facts, staged_change = (
         deploy_plan.cluster,
         deploy_plan.facts,
@@ -576,10 +530,10 @@ def _finish_deployment_and_build_result(
     retention = _retain_volumes(ctx, facts)
     pvc_record_result, annotated_pvcs, unannotated_pvcs = (
         _record_pvcs_in_annotations(ctx, deploy_plan, is_bootstrapping)
-        if params["record_claims"]
+        if params.record_claims
         else (PvcRecordUpdateResult(), [], [])
     )
-    if ctx.check_mode and sts_options and params["record_claims"]:
+    if ctx.check_mode and sts_options and params.record_claims:
         annotated_pvcs += apply.list_pvcs_not_yet_created(cluster, facts)
 
     changes = deploy_plan.changes + [
@@ -653,7 +607,7 @@ def _finish_deployment_and_build_result(
             *facts.addresses.warnings,
             *deploy_plan.warnings,
             *sizing.format_warnings(retention.warnings),
-            *storage_class.list_parameter_warnings(facts.storage_class if params["storage"] else None),
+            *storage_class.list_parameter_warnings(facts.storage_class if params.storage else None),
             *convergence.format_leftover_warnings(ctx.name, deploy_plan.leftover_fields, bool(staged_change)),
             *pvc_record.format_unrecorded_pvc_warnings(pvc_record_result),
             *plan.list_unused_pvc_warnings(cluster, facts),
@@ -666,10 +620,10 @@ def _retain_volumes(ctx: ModuleContext, facts: plan.DeployFacts) -> reclaim_poli
 
     :raises Refused: the volumes of members that have just started could not be retained.
     """
-    if not (ctx.params["statefulset"] or ctx.params["record_claims"]):
+    if not (ctx.options.statefulset or ctx.options.record_claims):
         return reclaim_policy.Retention()
     members = facts.statefulset or ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
-    if not ctx.params["statefulset"]:
+    if not ctx.options.statefulset:
         retention = reclaim_policy.retain_volumes(ctx.kube, members, ctx.check_mode)
         raise_first([each.to_error() for each in retention.warnings])
         return retention
@@ -677,7 +631,7 @@ def _retain_volumes(ctx: ModuleContext, facts: plan.DeployFacts) -> reclaim_poli
         return reclaim_policy.Retention()
     repositories = reclaim_policy.list_repository_pvcs(ctx.kube, ctx.namespace, ctx.name)
     backups = reclaim_policy.retain_repositories(ctx.kube, ctx.namespace, repositories, ctx.check_mode)
-    if volume_safety.is_delete_requested(ctx.params):
+    if volume_safety.is_delete_requested(ctx.options):
         return backups
     own = reclaim_policy.retain_cluster_volumes(ctx.kube, members, ctx.check_mode)
     return reclaim_policy.Retention([*own.volumes, *backups.volumes], [*own.warnings, *backups.warnings])
@@ -691,7 +645,7 @@ def _read_kubernetes_version(ctx: ModuleContext) -> str:
 def _build_broker_connection_info(ctx: ModuleContext, deploy_plan: DeployPlan) -> dict[str, t.Any]:
     """Return the settings that a broker needs to connect after this deployment."""
     cluster, facts, statefulset = deploy_plan.cluster, deploy_plan.facts, deploy_plan.facts.statefulset
-    config = config_plan.build_desired_member_config(cluster, ctx.params, facts)
+    config = config_plan.build_desired_member_config(cluster, ctx.options, facts)
     if statefulset and plan.must_keep_existing_pod_template(cluster, facts):
         (config,) = active_config.read_member_configs(
             ctx.kube, cluster.profile, cluster.namespace, [statefulset["spec"]["template"]]
@@ -717,7 +671,7 @@ def _record_pvcs_in_annotations(
 
     :param is_bootstrapping: the bootstrap is not finished, so nothing is recorded yet.
     """
-    if is_bootstrapping or (not ctx.params["statefulset"] and _is_bootstrapping(ctx)):
+    if is_bootstrapping or (not ctx.options.statefulset and _is_bootstrapping(ctx)):
         return (
             PvcRecordUpdateResult(changed=ctx.check_mode, unrecorded_pvcs=tuple(deploy_plan.cluster.pvcs)),
             [],
@@ -730,7 +684,7 @@ def _record_pvcs_in_annotations(
         profile_of=ctx.choose_server_profile,
     )
     discarded = parse_discard_messages_option(
-        ctx, (ctx.params["statefulset"] or {}).get("discard_messages", [])
+        ctx, ctx.options.members["discard_messages"] if ctx.options.statefulset else ()
     )
 
     @functools.cache  # once, even if the write is retried
@@ -770,7 +724,7 @@ def _prune_unused_config_copies(
         for change in changes
         if change.desired is not change.current  # an old copy that only loses a label is not in use
     }
-    if facts.config_map is not None and not ctx.params["config"]:  # otherwise ``changes`` has the copy
+    if facts.config_map is not None and not ctx.options.config:  # otherwise ``changes`` has the copy
         current.add(
             ("ConfigMap", render.build_versioned_config_map_name(cluster, facts.config_map.get("data", {})))
         )
@@ -786,7 +740,7 @@ def _check_free_capacity(
     ctx: ModuleContext, cluster: settings.ClusterSpec, facts: plan.DeployFacts, objects: list[Object]
 ) -> list[Reason]:
     """Return a warning if the members of a new cluster would stay Pending."""
-    if not ctx.params["statefulset"] or not facts.is_first_start:
+    if not ctx.options.statefulset or not facts.is_first_start:
         return []
     desired = next(obj for obj in objects if obj["kind"] == "StatefulSet")
     return capacity_check.check_new_pods(ctx, sizing.MEMBER, desired, cluster.replicas, facts.nodes or ())
@@ -801,17 +755,17 @@ def _check_preconditions_and_dry_run(
 
     :raises Refused: a precondition failed, or another tool created the StatefulSet and ``adopt`` is not set.
     """
-    params, statefulset = ctx.params, facts.statefulset
+    params, statefulset = ctx.options, facts.statefulset
     raise_first(member_startup.check_statefulset_not_terminating(statefulset))
     if statefulset and not (
         facts.is_scaled_in or facts.is_first_start_unfinished or facts.restoring_backup_id
     ):
         scaling = manual_scaling.detect_manual_scaling(ctx, statefulset, list(facts.pvcs.values()))
-        if scaling and (params["statefulset"] or cluster.replicas != scaling.member_count):
+        if scaling and (params.statefulset or cluster.replicas != scaling.member_count):
             raise scaling.reason.to_error()
     facts = replace(facts, addresses=member_services_run.plan_addresses(ctx, cluster, facts))
     objects = apply.build_desired_objects(cluster, params, facts)
-    require_driver = bool(params["storage"] and params["storage"]["require_driver"])
+    require_driver = bool(params.storage and params.storage["require_driver"])
     refusals = [
         *plan.check_preconditions(cluster, facts, objects, require_driver),
         *config_plan.check_raft_group_counts_unchanged(cluster, params, facts),
@@ -824,21 +778,21 @@ def _check_preconditions_and_dry_run(
     volume_safety.check_new_objects(ctx, cluster, facts, objects)
     capacity_check.warn_now(ctx, shortage)
     if statefulset is None or not plan.must_keep_existing_pod_template(cluster, facts):
-        changes = apply.dry_run_objects(ctx.kube, cluster, objects, facts, params["force"])
+        changes = apply.dry_run_objects(ctx.kube, cluster, objects, facts, params.force)
         if facts.namespace is not None:
             admission_checks.check_pod_and_pvc_admission(
                 ctx.kube, changes, bool(facts.orphaned_pods or facts.list_reusable_pvcs(cluster))
             )
         changes, leftovers = apply.keep_pod_template_if_options_unchanged(
-            ctx.kube, cluster, params, facts, changes, params["force"]
+            ctx.kube, cluster, params, facts, changes, params.force
         )
-        return DeployPlan(cluster, facts, changes, [], params["force"], leftovers)
+        return DeployPlan(cluster, facts, changes, [], params.force, leftovers)
     changes = apply.dry_run_objects(
         ctx.kube, cluster, plan.build_objects_for_adoption(objects, statefulset), facts, force=True
     )
-    if not params["adopt"] and not is_externally_created(statefulset):
+    if not params.adopt and not is_externally_created(statefulset):
         raise_first([existing_objects.build_raft_id_mismatch_error(cluster.profile)])
-    if not params["adopt"]:
+    if not params.adopt:
         template = next(obj["spec"]["template"] for obj in objects if obj["kind"] == "StatefulSet")
         raise_first([plan.build_adoption_required_error(statefulset, changes, template)])
     return DeployPlan(cluster, facts, changes, [], True)

@@ -4,8 +4,9 @@
 
 from __future__ import annotations
 
-from ...base.aliases import Object, Options
+from ...base.aliases import Object
 from ...base.errors import raise_first
+from ...base.options import ModuleOptions
 from ...cluster import pvc_findings
 from ...cluster.volumes.data_annotations import read_data_annotation
 from ...engine.context import ModuleContext
@@ -16,9 +17,9 @@ from ...render.settings import ClusterSpec
 from .plan import DeployFacts
 
 
-def is_delete_requested(params: Options) -> bool:
+def is_delete_requested(params: ModuleOptions) -> bool:
     """Return whether the user wants a volume to be deleted with its PVC."""
-    return any((params[part] or {}).get("reclaim_policy") == "Delete" for part in ("storage", "statefulset"))
+    return any(part and part["reclaim_policy"] == "Delete" for part in (params.storage, params.statefulset))
 
 
 def list_pvcs_with_data(cluster: ClusterSpec, facts: DeployFacts) -> list[str]:
@@ -40,7 +41,7 @@ def check_new_objects(
     needs = [table.CREATE_STORAGE_CLASS] if new_class and not facts.storage_class else []
     if any(each["kind"] == "Namespace" for each in objects):
         needs.append(table.APPLY_NAMESPACE)
-    retains = ctx.params["statefulset"] and not is_delete_requested(ctx.params)
+    retains = ctx.options.statefulset and not is_delete_requested(ctx.options)
     if retains and facts.is_first_start and len(list_pvcs_with_data(cluster, facts)) < cluster.replicas:
         needs += reclaim_policy.list_needs_of_new_volumes(facts.storage_class or new_class)
     ctx.require_permissions(*needs)

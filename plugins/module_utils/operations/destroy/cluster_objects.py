@@ -248,7 +248,7 @@ def _summarize_kept(
     copies: Sequence[str] = (),
 ) -> str:
     others = [*_format_object_names("Secret", resources.kept_secrets), *resources.unrelated_objects, *copies]
-    if not (ctx.params["purge"] and storage):
+    if not (ctx.options.purge and storage):
         return format_summary_of_kept_objects(storage, others)
     volumes = ", ".join(each["volume"] for each in storage)
     return f"Due for deletion: volumes {volumes}. {format_summary_of_kept_objects([], others)}"
@@ -483,13 +483,13 @@ def delete_cluster_resources(
     """
     pvcs: list[Object] = []
     pvc_owner = None  # the StatefulSet, if deleting it would also delete the PVCs
-    if ctx.params["delete_claims"]:
+    if ctx.options.delete_claims:
         pvcs = resources.pvcs
     else:
         raise_first(list(check_terminating_pvcs(ctx.kube, [*resources.pvcs, *broker_pvcs])))
         pvc_owner = find_statefulset_owning_pvcs(resources)
     to_delete = [*resources.objects, *pvcs, *resources.temporary_copies]
-    deleted_pvcs = [*pvcs, *broker_pvcs] if ctx.params["delete_claims"] else []
+    deleted_pvcs = [*pvcs, *broker_pvcs] if ctx.options.delete_claims else []
     if resources.temporary_copies:
         ctx.require_permissions(table.CLONE_VOLUMES)
     deleted_volumes = reclaim_policy.restore_delete_policy(ctx.kube, deleted_pvcs, dry_run=True)
@@ -526,7 +526,7 @@ def delete_cluster_resources(
         return _mark_retained_volumes_no_longer_needed(ctx, resources, result, deleted_volumes)
 
     reclaim_policy.restore_delete_policy(ctx.kube, deleted_pvcs, dry_run=False)
-    if not ctx.params["delete_claims"]:
+    if not ctx.options.delete_claims:
         _preserve_pvcs(ctx, resources, pvc_owner)
     kept_copies = _delete_leftover_volume_copy_objects(ctx, resources.temporary_copies)
     result |= {
@@ -557,7 +557,7 @@ def _mark_retained_volumes_no_longer_needed(
 
     Return the module result with an action added for each annotated volume.
     """
-    if not ctx.params["delete_claims"]:
+    if not ctx.options.delete_claims:
         return result
     retained_volumes = find_retained_volumes(ctx.kube, ctx.namespace, ctx.name, resources.pvc_template_names)
     retained_volumes = {name: pvc for name, pvc in retained_volumes.items() if name not in deleted}
@@ -572,7 +572,7 @@ def _preserve_pvcs(ctx: ModuleContext, resources: ClusterResources, pvc_owner: O
     with contextlib.suppress(PcError):
         retry_on_conflict(lambda: _save_settings_in_pvc_annotations(ctx, resources))
     if pvc_owner:
-        set_pvc_retention_to_retain(ctx.kube, pvc_owner, resources.pod_uids, ctx.params["wait_timeout"])
+        set_pvc_retention_to_retain(ctx.kube, pvc_owner, resources.pod_uids, ctx.options.wait_timeout)
 
 
 def _save_settings_in_pvc_annotations(ctx: ModuleContext, resources: ClusterResources) -> None:
@@ -616,11 +616,11 @@ def _delete_objects_and_wait(
             ctx.kube.delete(obj)
     for pvc in pvcs:
         delete_pvc(ctx.kube, pvc)
-    if pods := wait_for_pod_deletion(ctx.kube, ctx.namespace, resources, ctx.params["wait_timeout"]):
+    if pods := wait_for_pod_deletion(ctx.kube, ctx.namespace, resources, ctx.options.wait_timeout):
         return pods
     for obj in policies:
         ctx.kube.delete(obj)
-    return wait_for_pvc_deletion(ctx.kube, ctx.namespace, pvcs, ctx.params["wait_timeout"])
+    return wait_for_pvc_deletion(ctx.kube, ctx.namespace, pvcs, ctx.options.wait_timeout)
 
 
 def _delete_leftover_volume_copy_objects(ctx: ModuleContext, copies: Sequence[Object]) -> list[str]:
@@ -628,7 +628,7 @@ def _delete_leftover_volume_copy_objects(ctx: ModuleContext, copies: Sequence[Ob
 
     Return the kind and name of each object that could not be deleted.
     """
-    snapshots = VolumeSnapshotClient(ctx.kube, ctx.namespace, Waiter(ctx.params["wait_timeout"]))
+    snapshots = VolumeSnapshotClient(ctx.kube, ctx.namespace, Waiter(ctx.options.wait_timeout))
     not_removed = []
     for obj in copies:
         try:
@@ -650,5 +650,5 @@ def _find_kept_pvcs_and_volumes(
     volumes = ctx.kube.list_objects("PersistentVolume").items
     retained = _filter_member_volumes(volumes, ctx.namespace, ctx.name, resources.pvc_template_names)
     retained |= _filter_broker_volumes(volumes, ctx.namespace, ctx.name, broker_pvcs)
-    kept_pvcs = [] if ctx.params["delete_claims"] else [*resources.pvcs, *broker_pvcs]
+    kept_pvcs = [] if ctx.options.delete_claims else [*resources.pvcs, *broker_pvcs]
     return list_kept_pvcs_and_volumes(kept_pvcs, retained)

@@ -30,10 +30,10 @@ def destroy_cluster(ctx: ModuleContext) -> dict[str, t.Any]:
     :raises BadInput: ``confirm`` is not the name of the cluster.
     :raises Refused: another operation is running, or a restore is unfinished.
     """
-    if ctx.params["confirm"] != ctx.name:
+    if ctx.options.confirm != ctx.name:
         raise BadInput(
             "confirm",
-            ctx.params["confirm"],
+            ctx.options.confirm,
             f"it must be the name of the cluster, {ctx.name}.",
             "To destroy the cluster, set ``pc_confirm`` to its name. Add --check to see only the plan.",
             "not_confirmed",
@@ -75,7 +75,7 @@ class Destroy(Operation):
 
 def _choose_secrets_to_delete(ctx: ModuleContext, secrets: Iterable[Object]) -> list[Object]:
     """Return the Secrets for the option ``purge``. The signing key stays while backups need it."""
-    if not ctx.params["purge"]:
+    if not ctx.options.purge:
         return []
     has_backups = bool(BackupStore(ctx.kube, ctx.namespace, ctx.name).list_backups(None))
     needed = get_signing_key_secret_name(ctx.name) if has_backups else ""
@@ -136,10 +136,10 @@ def _revoke_schedule_rights(ctx: ModuleContext, result: Object) -> Object:
 
 def _delete_broker(ctx: ModuleContext, pvcs: list[Object], result: Object) -> Object:
     """Delete the managed broker, and add that to the result. Its PVC goes or stays with the members' PVCs."""
-    deleted = [*removal.find_objects(ctx), *(pvcs if ctx.params["delete_claims"] else ())]
+    deleted = [*removal.find_objects(ctx), *(pvcs if ctx.options.delete_claims else ())]
     if not deleted:
         return result
-    removal.delete_objects(ctx, deleted, Waiter(ctx.params["wait_timeout"]))
+    removal.delete_objects(ctx, deleted, Waiter(ctx.options.wait_timeout))
     return {
         **result,
         "changed": True,

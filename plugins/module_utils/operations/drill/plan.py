@@ -128,8 +128,8 @@ def run_restore_test(
     :param choice: the result of ``volume_plan.choose_copies``, which the manifest already follows.
     :param is_low_cpu: the test servers request almost no CPU.
     """
-    params = ctx.params
-    deleted_leftovers = cleanup.delete_leftover_objects(ctx.kube, scope, params["step_timeout"])
+    params = ctx.options
+    deleted_leftovers = cleanup.delete_leftover_objects(ctx.kube, scope, params.step_timeout)
     statefulset = copy.deepcopy(manifest_objects.find_statefulset(manifest) or {})
     if is_low_cpu:
         lower_cpu_requests(statefulset["spec"]["template"]["spec"])
@@ -150,7 +150,7 @@ def run_restore_test(
         health_limits,
         ctx.log,
         ctx.waiter,
-        params["stable_seconds"],
+        params.stable_seconds,
     )
     sample = fit_statefulset_to_namespace(ctx.kube, statefulset, scope.prepared_namespace or ctx.namespace)
     dry_run.check_drill_objects_can_be_created(ctx.kube, manifest, profile, journal, mover, sample)
@@ -162,8 +162,8 @@ def run_restore_test(
         )
     except BaseException:
         with contextlib.suppress(Exception), cleaning_up():
-            cleanup.delete_leftover_objects(ctx.kube, scope, params["step_timeout"])
+            cleanup.delete_leftover_objects(ctx.kube, scope, params.step_timeout)
         raise
     with cleaning_up():
-        cleanup.delete_leftover_objects(ctx.kube, scope, params["step_timeout"])
+        cleanup.delete_leftover_objects(ctx.kube, scope, params.step_timeout)
     return {"proven": passed_at, "cleaned": deleted_leftovers, **details}

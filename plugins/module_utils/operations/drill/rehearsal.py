@@ -26,7 +26,7 @@ def rehearse(ctx: ModuleContext, tester: RestoreTester, is_low_cpu: bool) -> Obj
 
     :raises Refused: messages cannot be read, or the upgrade fails or cannot be tested.
     """
-    settings, image = manifests.read_broker_settings(tester.manifest), ctx.params.get("next_image")
+    settings, image = manifests.read_broker_settings(tester.manifest), ctx.options.next_image
     if not settings and not image:
         return {}
     try:

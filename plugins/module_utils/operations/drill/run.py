@@ -40,21 +40,21 @@ class Drill(Operation):
     def __init__(self, ctx: ModuleContext) -> None:
         super().__init__(ctx)
         self.lease_scope = get_drill_lease_scope(ctx.name)
-        self._scope = DrillObjectFilter(ctx.namespace, ctx.name, ctx.params["scratch"])
+        self._scope = DrillObjectFilter(ctx.namespace, ctx.name, ctx.options.scratch)
 
     def plan(self) -> Plan:
         """Find the backup, and require a manifest that can be restored."""
         ctx = self.ctx
-        self._image = ctx.params.get("next_image")
+        self._image = ctx.options.next_image
         self._upgrade_text = f" and an upgrade to image {validate_image(self._image)}" if self._image else ""
         drill.check_scratch_namespace(ctx, self._scope)
         self._store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
-        self._keys = self._store.read_verification_keys(ctx.params["signing_key_file"])
+        self._keys = self._store.read_verification_keys(ctx.options.signing_key_file)
         backup, problem_code = backup_source.find_backup(
-            ctx, ctx.params["backup_id"], backup_source.BackupSearch(self._keys), ctx.progress
+            ctx, ctx.options.backup_id, backup_source.BackupSearch(self._keys), ctx.progress
         )
         raise_first(plan.check_manifest_usable(backup, problem_code))
-        profile = plan.resolve_server_profile(backup.manifest, ctx.params["profile"])
+        profile = plan.resolve_server_profile(backup.manifest, ctx.options.profile)
         raise_first(plan.check_server_profile_matches_backup(backup.manifest, profile))
         raise_first(manifest_objects.check_for_unexpected_objects(backup.manifest, ctx.name))
         objects.read_member_hostnames(backup.manifest, profile)
@@ -73,7 +73,7 @@ class Drill(Operation):
         self._choice = volume_plan.choose_copies(ctx, backup.manifest)
         manifest = self._manifest = volume_plan.apply_choice_of_copies(backup.manifest, self._choice)
         if self._image or manifests.read_broker_settings(manifest):
-            ctx.require_permissions(needs.get_test_broker_need(ctx.params))
+            ctx.require_permissions(needs.get_test_broker_need(ctx.options))
         warnings = [
             *differences.warn_about_difference(manifest),
             *local_snapshots.warn_about_snapshots_on_nodes(manifest),

@@ -26,18 +26,18 @@ from .collect import collect_bundle_items
 @wait_scope()
 def collect_support_bundle(ctx: ModuleContext) -> dict[str, t.Any]:
     """Collect the support bundle, redact its secrets, write the archive and return the module's result."""
-    params, now = ctx.params, datetime.now(UTC)
-    if params["tail"] < 1:
+    params, now = ctx.options, datetime.now(UTC)
+    if params.tail < 1:
         raise BadInput(
             "tail",
-            params["tail"],
+            params.tail,
             "it must be 1 or more.",
             "Set ``pc_evidence_tail`` to the number of log lines to collect from each container.",
         )
-    binary_path = oc.find_cli_binary(params["client"])
-    auth_options = {name: params[name] for name in AUTH_SPEC}
+    binary_path = oc.find_cli_binary(params.client)
+    auth_options = params.select(AUTH_SPEC)
     profile = _get_profile_or_default(ctx)
-    directory = local_files.resolve_output_directory("dest", params["dest"], "evidence")
+    directory = local_files.resolve_output_directory("dest", params.dest, "evidence")
     base_path = local_files.reserve_name(
         directory, f"{ctx.namespace}-{ctx.name}", ctx.identify_cluster(), ctx.check_mode
     )
@@ -57,11 +57,11 @@ def collect_support_bundle(ctx: ModuleContext) -> dict[str, t.Any]:
         describe_wait("The objects and logs for the support bundle are still being collected.")
         collected = collect_bundle_items(
             ctx,
-            oc.CliClient(binary_path, kubeconfig_path, ctx.namespace, params["item_timeout"]),
-            params["tail"],
+            oc.CliClient(binary_path, kubeconfig_path, ctx.namespace, params.item_timeout),
+            params.tail,
         )
     redactor = Redactor(
-        known_secrets=credentials.list_used_secrets() | auth.find_kubeconfig_secrets(params["kubeconfig"]),
+        known_secrets=credentials.list_used_secrets() | auth.find_kubeconfig_secrets(params.kubeconfig),
         public_values=(ctx.namespace, ctx.name, profile.container_name),
     )
     files = selection.render_redacted_files(collected.content_by_path, redactor)
@@ -105,7 +105,7 @@ def _build_bundle_manifest(
     manifest = {
         "cluster": {"namespace": ctx.namespace, "name": ctx.name, "profile": profile.name},
         "collected": f"{now:%Y-%m-%dT%H:%M:%SZ}",
-        "log_lines_at_most": ctx.params["tail"],
+        "log_lines_at_most": ctx.options.tail,
         "entries": [{"name": name, "bytes": len(content)} for name, content in files.items()],
         "failed": failures,
         "notes": selection.list_bundle_limitations(profile),

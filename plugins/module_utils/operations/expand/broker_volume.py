@@ -21,14 +21,15 @@ def plan_broker_growth(ctx: ModuleContext) -> GrowthPlan | None:
 
     :raises PcError: the volume cannot get the requested size.
     """
-    size, broker = parse_size(ctx, "broker_size"), find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+    size = parse_size("broker_size", ctx.options.broker_size)
+    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
     if broker is None:
-        if not ctx.params["size"]:
+        if not ctx.options.size:
             text = f"Cannot expand the broker's volume: cluster {ctx.name} has no managed broker."
             raise Refused("set_missing", text, "To create the broker, run the ``broker`` playbook.")
         return None
     losses = check_not_lost(ctx, broker)
-    if not ctx.params["size"]:
+    if not ctx.options.size:
         raise_first([each.to_error() for each in losses])
     ctx.warnings.extend(f"{each.code}: {each.message}" for each in losses)
     return None if losses else plan_growth(ctx, broker.name, broker, size)
@@ -61,7 +62,7 @@ class BrokerVolumeGrowth(Operation):
         self.result["plan"] = []
         if growth is None:
             return Plan(False, {})
-        self._growth, self._restarts = growth, growth.needs_restart and self.ctx.params["restart"]
+        self._growth, self._restarts = growth, growth.needs_restart and self.ctx.options.restart
         self.result["plan"] = [
             *growth.lines,
             *([lifecycle.describe_restart(growth.name)] if self._restarts else []),
@@ -84,4 +85,4 @@ class BrokerVolumeGrowth(Operation):
             growth.grow_before_start(ctx)
             members = read_members(ctx, must_be_healthy=False)
             lifecycle.restart(ctx, members, require_broker(ctx, growth.name))
-        return {"plan": [*self.result["plan"], *growth.finish(ctx, ctx.params["restart"])]}
+        return {"plan": [*self.result["plan"], *growth.finish(ctx, ctx.options.restart)]}

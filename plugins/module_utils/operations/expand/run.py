@@ -53,8 +53,8 @@ POD_ADOPTION_TIMEOUT_SECONDS = 60.0  # a recreated StatefulSet normally adopts i
 
 def expand_volumes(ctx: ModuleContext) -> Object:
     """Expand the members' PVCs and then the broker's, and return the result of the ``pc_pvc_grow`` module."""
-    if ctx.params["size"] or not ctx.params["broker_size"]:
-        size = option_validation.validate_size("size", ctx.params["size"] or "")
+    if ctx.options.size or not ctx.options.broker_size:
+        size = option_validation.validate_size("size", ctx.options.size or "")
         growth = plan_broker_growth(ctx)
         subject = "Every PVC" if growth is None else "Every member's PVC"
         return grow_broker_volume(ctx, growth, _expand_member_volumes(ctx, size, subject))
@@ -80,8 +80,8 @@ def _expand_member_volumes(ctx: ModuleContext, size: str, subject: str) -> Objec
 
     :param subject: what the summary calls the members' PVCs.
     """
-    params = ctx.params
-    options = ExpandOptions(size, params["measure"], **read_timing_options(params))
+    params = ctx.options
+    options = ExpandOptions(size, params.measure, **read_timing_options(params))
     while True:
         with report_changed_on_error(changed=bool(options.restarted_ordinals)):
             try:
@@ -90,7 +90,7 @@ def _expand_member_volumes(ctx: ModuleContext, size: str, subject: str) -> Objec
                     result = run_operation(VolumeExpansion(ctx, options, subject, is_repaired))
                 return {**result, "changed": result["changed"] or bool(options.restarted_ordinals)}
             except Refused as error:
-                if error.reason != "resize_offline" or not params["restart"]:
+                if error.reason != "resize_offline" or not params.restart:
                     raise
                 ordinal = error.partial_result["reasons"][0]["member"]
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import typing as t
 from collections.abc import Iterable
 
 from ...base.aliases import Object
@@ -39,8 +40,8 @@ class FenceOperation(StepwiseOperation):
     needs_new_volume = False  # the member has missed too much to catch up from the raft log
 
     def __init__(self, ctx: ModuleContext) -> None:
-        self.ordinal: int = ctx.params["ordinal"]
-        self.should_fence: bool = ctx.params["fenced"]
+        self.ordinal = t.cast(int, ctx.options.ordinal)  # the option is required
+        self.should_fence: bool = ctx.options.fenced
         self.name = "fence" if self.should_fence else "unfence"
         self.discard_messages_ordinals = parse_discard_messages_option(ctx)
         self.message_loss = MessageLoss()

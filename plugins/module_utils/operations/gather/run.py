@@ -165,7 +165,7 @@ def run_after_moving_leaders_if_needed(
 
     :param leaving_ordinals: the members that the operation removes, which must not end up as the leader.
     """
-    if not ctx.params["gather"]:
+    if not ctx.options.gather:
         return work()
 
     if not ctx.kube.exists("Pod", decide.format_leader_blocking_pod_name(ctx.name), ctx.namespace):

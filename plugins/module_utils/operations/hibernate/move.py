@@ -89,7 +89,7 @@ class LastBackupRecord(Operation):
 
     def plan(self) -> Plan:
         """Read the backup's manifest."""
-        ctx, backup_id = self.ctx, self.ctx.params["last_backup"]
+        ctx, backup_id = self.ctx, self.ctx.options.last_backup
         pvc = find_marked_pvc(ctx.kube, ctx.namespace, ctx.name)
         manifest = BackupStore(ctx.kube, ctx.namespace, ctx.name).find_usable_manifest(backup_id)
         if not (pvc and manifest and manifest.moved and manifest.restores_every_member):
@@ -102,7 +102,7 @@ class LastBackupRecord(Operation):
 
     def act(self) -> Object:
         """Write the ID into the mark."""
-        _write_mark(self.ctx, self._pvc, self.ctx.params["last_backup"])
+        _write_mark(self.ctx, self._pvc, self.ctx.options.last_backup)
         return {}
 
 

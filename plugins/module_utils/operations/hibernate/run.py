@@ -113,9 +113,9 @@ class WakeOperation(StepwiseOperation):
 
 def hibernate_or_wake(ctx: ModuleContext) -> Object:
     """Stop or start all members, and return the result of ``pc_hibernate``."""
-    if ctx.params["state"] == "moving":
+    if ctx.options.state == "moving":
         return run_operation(move.BrokerStop(ctx))
-    if ctx.params["state"] == "asleep":
+    if ctx.options.state == "asleep":
         return _hibernate(ctx)
     is_cancelled = run_operation(move.MoveCancellation(ctx))["changed"]
     result = lifecycle.finish_restart(ctx, run_operation(WakeOperation(ctx)))
@@ -123,7 +123,7 @@ def hibernate_or_wake(ctx: ModuleContext) -> Object:
 
 
 def _hibernate(ctx: ModuleContext) -> Object:
-    if ctx.params["last_backup"]:
+    if ctx.options.last_backup:
         run_operation(move.LastBackupRecord(ctx))
     result = run_operation(HibernateOperation(ctx))
     return {**result, "last_backup": move.read_last_backup_id(ctx)}

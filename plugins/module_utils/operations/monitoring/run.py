@@ -52,7 +52,7 @@ class Monitoring(Operation):
 
     def plan(self) -> Plan:
         """Find the objects and files that differ. The API server accepts each write as a dry run."""
-        ctx, dest, is_enabled = self.ctx, self.ctx.params["dest"], self.ctx.params["enabled"]
+        ctx, dest, is_enabled = self.ctx, self.ctx.options.dest, self.ctx.options.enabled
         warnings: list[str] = []
         existing = _read_existing_objects(ctx)
         desired, self._files = _build_objects_and_files(ctx, existing, warnings)
@@ -83,10 +83,10 @@ class Monitoring(Operation):
     def act(self) -> Object:
         """Write the files, and then the objects."""
         ctx = self.ctx
-        if ctx.params["dest"]:
-            _update_files(ctx.params["dest"], self._files, check_mode=False)
+        if ctx.options.dest:
+            _update_files(ctx.options.dest, self._files, check_mode=False)
         self.changed = True
-        if ctx.params["apply"]:
+        if ctx.options.apply:
             for obj in self.result["to_apply"]:
                 ctx.kube.apply(obj, force=True)
             for obj in self._obsolete:
@@ -98,7 +98,7 @@ def _build_objects_and_files(
     ctx: ModuleContext, existing: dict[ObjectKey, Object], warnings: list[str]
 ) -> tuple[dict[ObjectKey, Object], dict[str, str | None]]:
     """Return the desired objects, and each file's text; None for a file to delete."""
-    is_enabled, dest = ctx.params["enabled"], ctx.params["dest"]
+    is_enabled, dest = ctx.options.enabled, ctx.options.dest
     desired: dict[ObjectKey, Object] = {}
     files: dict[str, str | None] = dict.fromkeys(render.FILE_NAMES) if dest else {}
     if is_enabled:
@@ -114,7 +114,7 @@ def _build_objects_and_files(
             desired |= render.build_operator_objects(target)
             label_warnings, scrapers = label_for_prometheus(ctx, desired, existing)
             warnings += label_warnings
-            if not ctx.params["http_clients"]:
+            if not ctx.options.http_clients:
                 policies = filter(None, (desired.get(render.POLICY), gateway_policy))
                 warnings += warn_about_blocked_scrapers(scrapers, policies)
         warnings += _warn_about_unscheduled_status(ctx)
@@ -144,9 +144,9 @@ def _read_existing_objects(ctx: ModuleContext) -> dict[ObjectKey, Object]:
     :raises Refused: the run needs the Prometheus Operator's CRDs, and they are not installed.
     """
     keys: list[ObjectKey] = [*render.COMMON_KEYS]
-    if not ctx.params["dest"]:
+    if not ctx.options.dest:
         missing = [kind for kind in render.OPERATOR_KINDS if not ctx.kube.is_kind_served(kind)]
-        if missing and ctx.params["enabled"]:
+        if missing and ctx.options.enabled:
             raise Refused(
                 "crd_missing",
                 f"Cannot set up monitoring: the Kubernetes cluster has no CRD for {' and '.join(missing)}"
@@ -167,7 +167,7 @@ def _build_target(ctx: ModuleContext, statefulset: Object, profile: Profile) -> 
     ports = profile.find_container(spec["template"]["spec"]).get("ports") or ()
     port_names = [port.get("name") for port in ports if port["containerPort"] == profile.http_port]
     templates = tuple(template["metadata"]["name"] for template in spec.get("volumeClaimTemplates") or ())
-    restore_test_days = ctx.params["proof_max_age"]
+    restore_test_days = ctx.options.proof_max_age
     return Target(
         namespace=ctx.namespace,
         name=ctx.name,
@@ -175,11 +175,11 @@ def _build_target(ctx: ModuleContext, statefulset: Object, profile: Profile) -> 
         pvc_templates=templates or (names.DEFAULT_PVC_TEMPLATE,),
         metrics_path=profile.metrics_path,
         metrics_port_name=next(filter(None, port_names), "http"),
-        backup_max_age_hours=ctx.params["backup_max_age"],
+        backup_max_age_hours=ctx.options.backup_max_age,
         restore_test_max_age_days=RESTORE_TEST_DAYS if restore_test_days is None else restore_test_days,
         expects_restore_tests=restore_test_days is not None,
-        runbook_url=parse_runbook_url(ctx.params["runbook_url"]),
-        inventory_host=ctx.params["inventory_host"] or "",
+        runbook_url=parse_runbook_url(ctx.options.runbook_url),
+        inventory_host=ctx.options.inventory_host or "",
         broker_pvc=_find_broker_pvc_name(ctx) if has_message_storage(profile) else "",
     )
 
@@ -214,7 +214,7 @@ def _build_policies(ctx: ModuleContext, target: Target, profile: Profile) -> dic
         policy = ctx.kube.get("NetworkPolicy", name, ctx.namespace)
         is_ours = policy and (key == render.POLICY or broker_names.is_managed(policy, ctx.name))
         if policy and is_ours and "Ingress" in (policy["spec"].get("policyTypes") or ()):
-            scrapers = choose_scrapers(ctx.kube, ctx.params["http_clients"])
+            scrapers = choose_scrapers(ctx.kube, ctx.options.http_clients)
             policies[key] = render.build_policy(target, key, policy, scrapers, *ports)
     return policies
 
@@ -223,7 +223,7 @@ def _build_pushgateway_policy(
     ctx: ModuleContext, target: Target, main_policy: Object | None
 ) -> dict[ObjectKey, Object]:
     """Return a NetworkPolicy for the configured scrapers, unless the policy of ``schedule`` admits them."""
-    key, scrapers = render.PUSHGATEWAY_POLICY, ctx.params["http_clients"]
+    key, scrapers = render.PUSHGATEWAY_POLICY, ctx.options.http_clients
     if not main_policy or all(peer in render.list_peers(main_policy) for peer in scrapers):
         return {}
     return {key: render.build_policy(target, key, main_policy, scrapers, PUSHGATEWAY_PORT)}

@@ -21,7 +21,7 @@ def label_for_prometheus(
     ctx: ModuleContext, desired: Mapping[ObjectKey, Object], existing: Mapping[ObjectKey, Object]
 ) -> tuple[list[str], list[selection.Server]]:
     """Label the rule and the PodMonitors in ``desired``. Return warnings, and the servers that scrape."""
-    configured = _parse_selector_labels(ctx.params["selector_labels"])
+    configured = _parse_selector_labels(ctx.options.selector_labels)
     servers_by_kind = _read_servers(ctx)
     warnings = []
     for key, obj in desired.items():

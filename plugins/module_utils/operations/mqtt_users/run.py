@@ -49,7 +49,7 @@ class MqttUsers(BrokerOperation):
 
     def __init__(self, ctx: ModuleContext) -> None:
         super().__init__(ctx)
-        self._declaration = parse_declaration(ctx.params["users"])
+        self._declaration = parse_declaration(ctx.options.users)
 
     def list_steps(self) -> list[str]:
         """Compare the declared users with the stored users."""

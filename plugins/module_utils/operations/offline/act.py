@@ -79,13 +79,13 @@ class Executor:
         ctx, image = self._ctx, self.record.image
         if (broker := self._find_broker()) and outages.is_stopped_for_offline_upgrade(broker):
             self._open()  # an earlier run was killed at the end of its undoing
-        if ctx.params["bring_image"]:
+        if ctx.options.bring_image:
             statefulset = self._read_statefulset()
             pods = views.find_owned_pods(ctx.kube.list_objects("Pod", ctx.namespace).items, statefulset)
             member_nodes = {pod["spec"].get("nodeName", "") for pod in pods.values()}
             nodes = {*member_nodes, broker.node_name if broker else ""} - {""}
             pre_pull_image(
-                ctx.kube, ctx.profile, statefulset, image, nodes, ctx.params["image_timeout"], ctx.log
+                ctx.kube, ctx.profile, statefulset, image, nodes, ctx.options.image_timeout, ctx.log
             )
         ctx.log("rehearsing the upgrade on a copy of the volumes, while the cluster serves")
         backup_id = other_operations.back_up(ctx)["id"]

@@ -100,7 +100,7 @@ def check_members_stay_healthy(ctx: ModuleContext, first: Observation, since: fl
 
     :param since: the ``time.monotonic`` of that observation.
     """
-    sleep(max(0.0, since + ctx.params["stable_seconds"] - time.monotonic()))
+    sleep(max(0.0, since + ctx.options.stable_seconds - time.monotonic()))
     latest, health = observe_health_after_transient_problems(ctx, records_installs=False)
     raise_first([reason.to_error() for reason in health.reasons])
     for before, after in zip(first.members, latest.members, strict=True):

@@ -41,7 +41,7 @@ class OfflineUpgrade(Operation):
 
     def __init__(self, ctx: ModuleContext) -> None:
         super().__init__(ctx)
-        self._playbook = "rollback" if ctx.params["rollback"] else "upgrade"
+        self._playbook = "rollback" if ctx.options.rollback else "upgrade"
         stored = read_record(require_statefulset(ctx.kube, ctx.namespace, ctx.name))
         # Only a restore may take the Lease while a restore is unfinished.
         self.name = "restore" if stored and stored.phase == PHASE_RESTORING else self._playbook
@@ -54,7 +54,7 @@ class OfflineUpgrade(Operation):
         stored = read_record(statefulset)
         self._record, self._is_new = stored or self._build_record(statefulset), stored is None
         record = self._record
-        self._is_undo_requested = bool(stored and ctx.params["rollback"] and not stored.rollback_revision)
+        self._is_undo_requested = bool(stored and ctx.options.rollback and not stored.rollback_revision)
         self.result = {"plan": [], "backup": record.backup, "receipt_path": ""}
         if record.image == record.previous_image:
             return Plan(
@@ -72,12 +72,12 @@ class OfflineUpgrade(Operation):
         return Plan(True, {"state": "planned", "summary": lines})
 
     def _build_record(self, statefulset: Object) -> OfflineUpgradeRecord:
-        ctx, image, revision = self.ctx, self.ctx.params["image"], ""
+        ctx, image, revision = self.ctx, self.ctx.options.image, ""
         current = get_image(statefulset["spec"]["template"])
-        if ctx.params["rollback"]:
+        if ctx.options.rollback:
             listed = ctx.kube.list_objects("ControllerRevision", ctx.namespace).items
             owned = history.list_owned_revisions(listed, statefulset)
-            target = history.choose_rollback_revision(owned, statefulset, ctx.params["revision"])
+            target = history.choose_rollback_revision(owned, statefulset, ctx.options.revision)
             image, revision = get_image(history.get_revision_template(target)), target["metadata"]["name"]
         previous = patches.get_previous_revision(statefulset)
         return OfflineUpgradeRecord(PHASE_STOPPING, image or current, current, previous, "", revision)
@@ -116,7 +116,7 @@ class OfflineUpgrade(Operation):
         costs = read_restart_costs(
             ctx.kube, ctx.namespace, create_observer(ctx).observe(), ctx.profile, config_map
         )
-        return float(BACKUP_SECONDS + SERVER_STEPS * costs.downtime_ms / 1000 + ctx.params["stable_seconds"])
+        return float(BACKUP_SECONDS + SERVER_STEPS * costs.downtime_ms / 1000 + ctx.options.stable_seconds)
 
     def check(self) -> None:
         """Show the plan, and require the confirmation."""

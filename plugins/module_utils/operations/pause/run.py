@@ -23,7 +23,7 @@ def pause_or_resume_updates(ctx: ModuleContext) -> dict[str, t.Any]:
 
 def _write_pause_annotations(ctx: ModuleContext) -> dict[str, t.Any]:
     statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
-    desired = _build_pause_annotations(ctx.params["paused"], get_annotation(statefulset, "state"))
+    desired = _build_pause_annotations(ctx.options.paused, get_annotation(statefulset, "state"))
     changes = {
         name: value for name, value in desired.items() if (value or "") != get_annotation(statefulset, name)
     }

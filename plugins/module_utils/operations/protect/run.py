@@ -33,17 +33,17 @@ class Protect(Operation):
         is_bound = any(obj["kind"] == protection.BINDING_KIND for obj in existing)
         self._to_apply: list[Object] = []
         self._to_delete: list[Object] = []
-        if ctx.params["state"] == "absent":
+        if ctx.options.state == "absent":
             self._to_delete, summary = existing, f"{ctx.name} is not protected from deletion."
         else:
             protection.require_admission_policy_api(ctx.kube, ctx.name)
-            if policy and is_bound and not ctx.params["users"]:
+            if policy and is_bound and not ctx.options.users:
                 self._to_apply = _plan_extension_to_broker(ctx, policy)
                 summary = f"{ctx.name} is already protected from deletion."
                 if self._to_apply:
                     summary = f"The protection of {ctx.name} now covers its broker."
             else:
-                users = ctx.params["users"] or [ctx.kube.read_username()]
+                users = ctx.options.users or [ctx.kube.read_username()]
                 self._to_apply = protection.list_changed_objects(ctx.kube, _build_objects(ctx, users))
                 summary = f"{ctx.name} can be deleted only by {', '.join(users)}."
         self.result = {"summary": summary}

@@ -25,7 +25,7 @@ def check_pvcs(ctx: ModuleContext) -> dict[str, t.Any]:
     :raises BadInput: ``min_free_percent`` or ``previous`` is invalid.
     :raises Refused: a check failed and ``must_pass`` is set.
     """
-    requested_percent, previous_result = ctx.params["min_free_percent"], ctx.params["previous"]
+    requested_percent, previous_result = ctx.options.min_free_percent, ctx.options.previous
     min_free_percent = DEFAULT_MIN_FREE_PERCENT if requested_percent is None else requested_percent
     if not 0 <= min_free_percent <= 100:
         raise BadInput(
@@ -59,7 +59,7 @@ def check_pvcs(ctx: ModuleContext) -> dict[str, t.Any]:
         "changed": False,
         **report.build_pvc_check_result(observation, evaluation, previous_rows, broker_storage),
     }
-    if ctx.params["must_pass"] and evaluation.reasons:
+    if ctx.options.must_pass and evaluation.reasons:
         first_reason = evaluation.reasons[0]
         message = f"The PVC check failed: {first_reason.code}: {first_reason.message}"
         raise Refused(first_reason.code, message, first_reason.format_hint(), result)
@@ -68,7 +68,7 @@ def check_pvcs(ctx: ModuleContext) -> dict[str, t.Any]:
 
 def _observe(ctx: ModuleContext, statefulset_name: str) -> StorageObservation:
     observation = StorageObserver(ctx.kube, ctx.namespace, statefulset_name).observe()
-    if ctx.params["min_free_percent"] is not None:
+    if ctx.options.min_free_percent is not None:
         return observation
     now = observation.observed_at
     return replace(

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...base.aliases import Options
+from ...base.options import ModuleOptions
 from ...cluster.names import AUTO_PROFILE
 from ...render.settings import require_odd_replicas
 
@@ -25,21 +25,21 @@ class RecoverOptions(t.NamedTuple):
     signing_key_file: str | None
 
 
-def parse_options(params: Options) -> RecoverOptions:
+def parse_options(params: ModuleOptions) -> RecoverOptions:
     """Return the module parameters as recovery options.
 
     :raises BadInput: the number of replicas is invalid.
     """
-    if params["replicas"] is not None:
-        require_odd_replicas(params["replicas"])
+    if params.replicas is not None:
+        require_odd_replicas(params.replicas)
     return RecoverOptions(
-        volumes=[name.strip() for name in params["volumes"]],
-        lost_ordinals=params["lost"],
-        survivor_ordinal=params["survivor"],
-        replicas=params["replicas"],
-        image=params["image"],
-        size=params["size"],
-        is_profile_set=params["profile"] != AUTO_PROFILE,
-        snapshot_class=params["snapshot_class"],
-        signing_key_file=params["signing_key_file"],
+        volumes=[name.strip() for name in params.volumes],
+        lost_ordinals=list(params.lost),
+        survivor_ordinal=params.survivor,
+        replicas=params.replicas,
+        image=params.image,
+        size=params.size,
+        is_profile_set=params.profile != AUTO_PROFILE,
+        snapshot_class=params.snapshot_class,
+        signing_key_file=params.signing_key_file,
     )

@@ -83,7 +83,7 @@ def recover_cluster(ctx: ModuleContext) -> Object:
 
     :raises PcError: a precondition failed, or the recovery stopped.
     """
-    options = parse_options(ctx.params)
+    options = parse_options(ctx.options)
     parse_discard_messages_option(ctx)  # a wrong name fails before anything is changed
 
     # An unconfirmed run only plans. Unlike real check mode, it may create and inspect volume copies for that.

@@ -5,10 +5,11 @@
 from __future__ import annotations
 
 import typing as t
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 
 from ...base.aliases import Object
 from ...base.errors import BadInput
+from ...base.options import ModuleOptions
 from ...broker import findings
 from ...broker.messages.shared_subscriptions import repair_after_membership_change
 from ...cluster.managed_broker import find_managed_broker, request_restart
@@ -27,17 +28,17 @@ def run_replacement(ctx: ModuleContext, run_after_moving_leaders: LeaderMover) -
 
     :raises BadInput: ``discard``, ``fill`` or ``seed_from`` has a value that cannot work.
     """
-    params = ctx.params
-    pod_name = f"{ctx.name}-{params['ordinal']}"
-    if params["discard"] not in ("", pod_name):
+    params = ctx.options
+    pod_name = f"{ctx.name}-{params.ordinal}"
+    if params.discard not in ("", pod_name):
         hint = (
             "To discard a volume that still has its data, set ``pc_discard`` to the name of the member's"
             " pod. If the volume is lost, leave that variable empty."
         )
         raise BadInput(
             "discard",
-            params["discard"],
-            f"it must be {pod_name}, the pod name of the member with ordinal {params['ordinal']}.",
+            params.discard,
+            f"it must be {pod_name}, the pod name of the member with ordinal {params.ordinal}.",
             hint,
             "not_confirmed",
         )
@@ -48,12 +49,12 @@ def run_replacement(ctx: ModuleContext, run_after_moving_leaders: LeaderMover) -
             " volume."
         )
         raise BadInput("fill", fill_mode, problem, "Set ``pc_fill=join``, or leave ``pc_fill`` unset.")
-    options = build_replace_options(ctx, params["ordinal"], bool(params["discard"]), params["seed_from"])
-    replace_function = replace_member_on_dead_node if params["node_off"] else replace_member
+    options = build_replace_options(ctx, t.cast(int, params.ordinal), bool(params.discard), params.seed_from)
+    replace_function = replace_member_on_dead_node if params.node_off else replace_member
     result = run_after_moving_leaders(
         ctx, [options.ordinal], lambda: replace_function(ctx, options, fill_mode)
     )
-    may_have_discarded = params["discard_messages"] and result["changed"] and not ctx.check_mode
+    may_have_discarded = params.discard_messages and result["changed"] and not ctx.check_mode
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name) if may_have_discarded else None
     if broker and _may_store_topics(ctx, options.ordinal):
         request_restart(ctx.kube, broker)  # it caches offsets of the discarded messages
@@ -69,24 +70,24 @@ def _may_store_topics(ctx: ModuleContext, ordinal: int) -> bool:
     return placement is None or any(node_id in shard.replicas for shard in placement.shards)
 
 
-def _choose_how_to_populate_volume(params: Mapping[str, t.Any]) -> str:
+def _choose_how_to_populate_volume(params: ModuleOptions) -> str:
     """Return how the new volume gets its data, as one of ``seed.FILL_MODES``.
 
     The result is the ``fill`` option, except that setting ``seed_from`` turns ``auto`` into ``seed``.
 
     :raises BadInput: ``seed_from`` names the member that is replaced, or is combined with ``fill=join``.
     """
-    source_ordinal = params["seed_from"]
+    source_ordinal = params.seed_from
     if source_ordinal is None:
-        return str(params["fill"])
-    if source_ordinal == params["ordinal"]:
+        return str(params.fill)
+    if source_ordinal == params.ordinal:
         raise BadInput(
             "seed_from",
             source_ordinal,
             "it names the member that is being replaced.",
             "Set ``pc_seed_from`` to the ordinal of another member, or leave it unset.",
         )
-    if params["fill"] == seed.FILL_JOIN:
+    if params.fill == seed.FILL_JOIN:
         raise BadInput(
             "seed_from",
             source_ordinal,
@@ -94,4 +95,4 @@ def _choose_how_to_populate_volume(params: Mapping[str, t.Any]) -> str:
             " empty volume.",
             "Unset either ``pc_seed_from`` or ``pc_fill``.",
         )
-    return seed.FILL_SEED if params["fill"] == seed.FILL_AUTO else str(params["fill"])
+    return seed.FILL_SEED if params.fill == seed.FILL_AUTO else str(params.fill)

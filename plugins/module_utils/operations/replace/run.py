@@ -393,7 +393,7 @@ def replace_member_on_dead_node(
     """
     dead_node_options = dead_node.DeadNodeOptions(
         options.ordinal,
-        ctx.params["node_off"],
+        ctx.options.node_off or "",
         options.health_limits,
         options.discard_volume,
         stable_seconds=options.stable_seconds,

@@ -21,19 +21,19 @@ from .svg import import_drawsvg
 def write_report(ctx: ModuleContext) -> dict[str, t.Any]:
     """Render the report, write the files that changed, and return the module's result."""
     import_drawsvg()  # report a missing library before the first request to the cluster
-    params = ctx.params
+    params = ctx.options
     operations = _load_operations(ctx)
-    backups = None if params["backups"] is None else [parse_backup(backup) for backup in params["backups"]]
+    backups = None if params.backups is None else [parse_backup(backup) for backup in params.backups]
     last_full_hour = time.time() // 3600 * 3600
     content = ReportContent(
         f"{ctx.name} in namespace {ctx.namespace}",
         operations,
         backups,
-        to_printable_line(params["backups_unknown"] or ""),
+        to_printable_line(params.backups_unknown or ""),
         last_full_hour,
     )
     html, svg = files.render_report(content)
-    directory = local_files.resolve_output_directory("dest", params["dest"], "reports")
+    directory = local_files.resolve_output_directory("dest", params.dest, "reports")
     base_path = local_files.reserve_name(
         directory, f"{ctx.namespace}-{ctx.name}", ctx.identify_cluster(), ctx.check_mode
     )
@@ -66,16 +66,16 @@ def _load_operations(ctx: ModuleContext) -> list[OperationReport]:
 
     :raises BadInput: too many receipts were requested.
     """
-    params = ctx.params
-    if len(params["files"]) + len(params["receipts"]) > files.MAX_RECEIPTS:
+    params = ctx.options
+    if len(params.files) + len(params.receipts) > files.MAX_RECEIPTS:
         raise BadInput(
-            "files" if params["files"] else "receipts",
-            len(params["files"] or params["receipts"]),
+            "files" if params.files else "receipts",
+            len(params.files or params.receipts),
             f"one report can show at most {files.MAX_RECEIPTS} receipts (operation records), from files and"
             " from the cluster together.",
             "Create several reports, each with fewer entries in ``pc_receipt_files`` and ``pc_receipts``.",
         )
-    operations = [files.read_receipt_file(path) for path in params["files"]]
-    if params["receipts"] or not params["files"]:
-        operations += files.read_stored_receipts(ctx.kube, ctx.namespace, ctx.name, params["receipts"])
+    operations = [files.read_receipt_file(path) for path in params.files]
+    if params.receipts or not params.files:
+        operations += files.read_stored_receipts(ctx.kube, ctx.namespace, ctx.name, params.receipts)
     return sorted(operations, key=lambda operation: (operation.started_at, operation.id), reverse=True)

@@ -92,12 +92,12 @@ def find_backup(
         )
     else:
         is_in_namespace = any(backup.found_in == "cluster" for backup in backups)
-    if ctx.params["repository"] and not is_in_namespace:
+    if ctx.options.repository and not is_in_namespace:
         runner = build_read_only_job_runner(ctx, progress)
         backups = store.list_backups(keys, runner, backup_id)
         if not is_exact_id and backups and search.find_obstacle(backups[0]):
             backups = store.list_backups(keys, runner)  # a backup that was left out may be the next best
-    store.reject_unusable_keys(ctx.params["signing_key_file"], keys, backups)
+    store.reject_unusable_keys(ctx.options.signing_key_file, keys, backups)
 
     if is_exact_id:
         found = next((backup for backup in backups if backup.id == backup_id), None)
@@ -145,7 +145,7 @@ def find_backup(
 def _list_other_clusters(ctx: ModuleContext, progress: Progress) -> list[str]:
     """Return the other clusters in the repository; none without a repository, or if it cannot be read."""
     with contextlib.suppress(PcError):
-        if ctx.params["repository"]:
+        if ctx.options.repository:
             runner = build_read_only_job_runner(ctx, progress)
             return restic_manifests.list_other_clusters(runner, BackupRef(ctx.namespace, ctx.name, ""))
     return []
@@ -249,7 +249,7 @@ def build_read_only_job_runner(
     If this run is killed and leaves such a Job behind, the next backup deletes the Job.
     """
     mover = build_mover_config_for_backup(ctx, build_backup_labels(ctx.name, "info"), manifest)
-    return JobRunner(ctx.kube, mover, progress.log, Waiter(ctx.params["step_timeout"]))
+    return JobRunner(ctx.kube, mover, progress.log, Waiter(ctx.options.step_timeout))
 
 
 def build_mover_config_for_backup(
@@ -305,7 +305,7 @@ def read_target_cluster_state(
     was_data_just_listed = backup.found_in == "repository" and not backup.is_data_lost
     if has_needed_secret and not is_resuming and not was_data_just_listed:
         snapshot_problem = _explain_why_backup_is_unreadable(
-            job_runner, ctx.name, manifest, ctx.params["clone"]
+            job_runner, ctx.name, manifest, ctx.options.clone
         )
 
     return TargetClusterState(

@@ -95,7 +95,7 @@ def _choose_secret(ctx: ModuleContext, manifest: Manifest, is_signed: bool) -> C
     name = chosen or settings.tls_secret
     default_name = broker_names.get_default_tls_secret(settings.name)
     plan = CertificatePlan(settings.name, name or default_name)
-    is_trusted = name == settings.tls_secret and (is_signed or name == ctx.params["tls_secret"])
+    is_trusted = name == settings.tls_secret and (is_signed or name == ctx.options.tls_secret)
     if plan.secret_name == default_name or is_trusted or _read_secret(ctx, name):
         return plan
     return _use_default_secret(plan)

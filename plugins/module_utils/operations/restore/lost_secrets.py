@@ -82,7 +82,7 @@ def plan_secrets(
         )
         warnings.append(Reason("secrets_omitted", text))
     manifest = admin_secret.add_missing_secrets_to_backup_manifest(
-        ctx.kube, cluster, manifest, statefulset, ctx.params["admin_secret"], admin
+        ctx.kube, cluster, manifest, statefulset, ctx.options.admin_secret, admin
     )
     lines += [warning.message for warning in warnings]
     return SecretsPlan(manifest, [f"  {line}" for line in lines], warnings, certificate)
@@ -97,7 +97,7 @@ def _get_copy_name(cluster: ClusterSpec, statefulset: Object | None) -> str:
 
 def _find_missing_admin_secret(ctx: ModuleContext, cluster: ClusterSpec, statefulset: Object | None) -> str:
     """Return the administrator Secret's name if the credentials are lost, and else an empty string."""
-    name = names.get_admin_secret_name(cluster.name, ctx.params["admin_secret"])
+    name = names.get_admin_secret_name(cluster.name, ctx.options.admin_secret)
     copy_name = _get_copy_name(cluster, statefulset)
     if not copy_name or any(ctx.kube.exists("Secret", each, cluster.namespace) for each in (copy_name, name)):
         return ""

@@ -10,8 +10,9 @@ from dataclasses import dataclass, field, replace
 
 from ...backups import catalog, manifests, saved_class
 from ...backups.manifests import StoredBackup
-from ...base.aliases import Object, Options
+from ...base.aliases import Object
 from ...base.errors import BadInput, Refused, raise_first
+from ...base.options import ModuleOptions
 from ...base.progress import Progress
 from ...base.reasons import get_hint
 from ...cluster import names
@@ -85,16 +86,16 @@ class RestorePlan:
 
 def validate_options(ctx: ModuleContext) -> None:
     """Raise BadInput if ``confirm_name`` is not the cluster's name, or if a restore has no ``backup_id``."""
-    params = ctx.params
-    if params["confirm_name"] and params["confirm_name"] != ctx.name:
+    params = ctx.options
+    if params.confirm_name and params.confirm_name != ctx.name:
         raise BadInput(
             "confirm_name",
-            params["confirm_name"],
+            params.confirm_name,
             f"it must be the name of the cluster, {ctx.name}.",
             "To confirm the restore, set ``pc_confirm`` to the name of the cluster.",
             "not_confirmed",
         )
-    if not (params["backup_id"] or params["rollback"]):
+    if not (params.backup_id or params.rollback):
         raise BadInput(
             "backup_id",
             "",
@@ -108,16 +109,16 @@ def _has_user_confirmed(ctx: ModuleContext, backup_id: str) -> bool:
 
     :raises BadInput: the user confirmed a different backup ID.
     """
-    params = ctx.params
-    if params["confirm_id"] and params["confirm_id"] != backup_id:
+    params = ctx.options
+    if params.confirm_id and params.confirm_id != backup_id:
         raise BadInput(
             "confirm_id",
-            params["confirm_id"],
+            params.confirm_id,
             f"it must be the ID of the selected backup, {backup_id}.",
             "Set ``pc_confirm_backup`` to the backup ID that the plan shows.",
             "not_confirmed",
         )
-    return bool(params["confirm_name"] and params["confirm_id"]) and not ctx.check_mode
+    return bool(params.confirm_name and params.confirm_id) and not ctx.check_mode
 
 
 def _read_journal_and_build_signer(
@@ -133,7 +134,7 @@ def _read_journal_and_build_signer(
     data = (config_map or {}).get("data") or {}
     journal_text = data.get(JOURNAL_KEY, "")
     signer = JournalSigner(ctx.namespace, ctx.name, keys or ())
-    if ctx.params["accept_unsigned"]:
+    if ctx.options.accept_unsigned:
         signer = JournalSigner(ctx.namespace, ctx.name, accept_guessable_keys(keys or ()), journal_text)
     journal = signer.read_and_verify_journal(config_map) if config_map else None
     if config_map and journal and not journal.ended:
@@ -146,19 +147,19 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
 
     :raises Refused: a precondition failed.
     """
-    params = ctx.params
+    params = ctx.options
     stored_journal, signer, journal_warnings = _read_journal_and_build_signer(ctx, keys)
     unfinished_journal = stored_journal if stored_journal is not None and not stored_journal.ended else None
     backup_id = _choose_backup_id(params, unfinished_journal)
     cluster_uid = read_namespace_uid(ctx.kube, "kube-system")  # identifies the Kubernetes cluster
-    search = backup_source.BackupSearch(keys, params["accept_unsigned"], params["clone"], cluster_uid)
+    search = backup_source.BackupSearch(keys, params.accept_unsigned, params.clone, cluster_uid)
     backup, problem_code = backup_source.find_backup(ctx, backup_id, search, progress)
     raise_first(
         restore_plan.check_manifest_usable(backup, problem_code, search.may_plan_without_signature(backup))
     )
     manifest = backup.manifest
-    profile = restore_plan.resolve_server_profile(manifest, params["profile"])
-    options = restore_plan.RestoreOptions(profile, params["recovery"])
+    profile = restore_plan.resolve_server_profile(manifest, params.profile)
+    options = restore_plan.RestoreOptions(profile, params.recovery)
     raise_first(manifest_objects.check_for_unexpected_objects(manifest, ctx.name))
     abandoned = None
     if unfinished_journal and _is_superseded(unfinished_journal, backup.id, params):
@@ -167,7 +168,7 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     lost_class = None if problem_code else _plan_lost_class(ctx, manifest)
     choices = _find_missing_choices(ctx, manifest, cluster_uid, problem_code, unfinished_journal)
     choices = choices._replace(missing_class="", storage_class="") if lost_class else choices
-    class_name = params["storage_class"] or choices.storage_class
+    class_name = params.storage_class or choices.storage_class
     class_name = unfinished_journal.like.class_name if unfinished_journal else class_name
     manifest = class_change.set_class_in_manifest(manifest, class_name)
     choice = unfinished_journal.like if unfinished_journal else volume_plan.choose_copies(ctx, manifest)
@@ -219,7 +220,7 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
         update_lines += class_change.format_plan_lines(manifest, journal)
         update_lines += broker.list_plan_lines(ctx, journal, profile)
         update_lines += secrets_plan.lines
-        update_lines += clones.list_outside_effects(manifest) if params["clone"] or choices.is_clone else []
+        update_lines += clones.list_outside_effects(manifest) if params.clone or choices.is_clone else []
         plan = replace(plan, lines=(*plan.lines, *update_lines))
     if statefulset and target.statefulset is None:
         fitted = fit_statefulset_to_namespace(ctx.kube, statefulset, ctx.namespace)
@@ -259,7 +260,7 @@ def _plan_lost_class(ctx: ModuleContext, manifest: Manifest) -> Object | None:
     )
     if statefulset is None or manifest.storage_class is None:
         return None
-    name = ctx.params["storage_class"] or class_change.get_class_name(manifest, statefulset)
+    name = ctx.options.storage_class or class_change.get_class_name(manifest, statefulset)
     if lost_class := saved_class.plan_lost_class(ctx.kube, manifest.storage_class, name):
         ctx.require_permissions(table.MANAGE_STORAGE_CLASS, table.CREATE_STORAGE_CLASS)
     return lost_class
@@ -273,14 +274,14 @@ def _find_missing_choices(
     unfinished: RestoreJournal | None,
 ) -> MissingChoices:
     """Return what the user must still decide before this backup can be restored here."""
-    params, kube = ctx.params, ctx.kube
-    choices = MissingChoices(is_clone=clones.get_cluster_uid(manifest) != cluster_uid and not params["clone"])
-    if problem_code and not params["accept_unsigned"]:
-        reason = "backup_missing" if params["backup_id"] == manifests.LATEST else problem_code
+    params, kube = ctx.options, ctx.kube
+    choices = MissingChoices(is_clone=clones.get_cluster_uid(manifest) != cluster_uid and not params.clone)
+    if problem_code and not params.accept_unsigned:
+        reason = "backup_missing" if params.backup_id == manifests.LATEST else problem_code
         choices = choices._replace(unsigned_reason=reason)
 
     saved = manifest_objects.find_statefulset(manifest)
-    if unfinished or params["storage_class"] or not saved or kube.get("StatefulSet", ctx.name, ctx.namespace):
+    if unfinished or params.storage_class or not saved or kube.get("StatefulSet", ctx.name, ctx.namespace):
         return choices
     name = class_change.get_class_name(manifest, saved)
     if name and not kube.get("StorageClass", name):
@@ -309,7 +310,7 @@ def _check_requested_class(
     ctx: ModuleContext, manifest: Manifest, journal: RestoreJournal, target: TargetClusterState
 ) -> list[Refused]:
     """Return why the class cannot be used. Defects of the class come before the advice to destroy."""
-    name = ctx.params["storage_class"]
+    name = ctx.options.storage_class
     refusals = class_change.check_class_can_be_used(journal, name)
     if not refusals or journal.stopped:
         return refusals
@@ -317,22 +318,22 @@ def _check_requested_class(
     return [*restore_plan.check_storage_class_and_quota(manifest, afterwards), *refusals]
 
 
-def _choose_backup_id(params: Options, unfinished: RestoreJournal | None) -> str:
+def _choose_backup_id(params: ModuleOptions, unfinished: RestoreJournal | None) -> str:
     """Return the requested ID, or that of an unfinished restore that must be resumed or was confirmed."""
-    requested = str(params["backup_id"])
+    requested = str(params.backup_id)
     if unfinished and unfinished.stopped:
         _check_restore_can_resume(unfinished, requested)
         return unfinished.backup
-    is_confirmed = unfinished and (requested, params["confirm_id"]) == ("latest", unfinished.backup)
-    return str(params["confirm_id"]) if is_confirmed else requested
+    is_confirmed = unfinished and (requested, params.confirm_id) == ("latest", unfinished.backup)
+    return str(params.confirm_id) if is_confirmed else requested
 
 
-def _is_superseded(journal: RestoreJournal, backup_id: str, params: Options) -> bool:
+def _is_superseded(journal: RestoreJournal, backup_id: str, params: ModuleOptions) -> bool:
     """Return whether the user wants another restore than this unfinished one, which has changed nothing."""
     is_same = (
         journal.backup == backup_id
-        and params["storage_class"] in ("", journal.like.class_name)
-        and (journal.source_ordinal is None or params["ordinal"] in (None, journal.source_ordinal))
+        and params.storage_class in ("", journal.like.class_name)
+        and (journal.source_ordinal is None or params.ordinal in (None, journal.source_ordinal))
         and not journal.back
     )
     return not is_same and not journal.stopped
@@ -376,7 +377,7 @@ def _build_plan_from_cluster_state(
     planned_journal = journal if journal.stopped else observer.copy_cluster_state_into_journal(journal)
     missing_objects = observer.list_missing_objects()
 
-    must_repeat = ctx.params["again"] or (
+    must_repeat = ctx.options.again or (
         stored_journal is not None and not restored_cluster_exists(state, stored_journal)
     )
     if (
@@ -532,7 +533,7 @@ def find_server_profile(ctx: ModuleContext, manifest: Manifest | None) -> Profil
 
     A restore uses the backup's profile. A rollback has no backup manifest, so it uses the StatefulSet's.
     """
-    return restore_plan.resolve_server_profile(manifest, ctx.params["profile"]) if manifest else ctx.profile
+    return restore_plan.resolve_server_profile(manifest, ctx.options.profile) if manifest else ctx.profile
 
 
 def build_restore_observer(

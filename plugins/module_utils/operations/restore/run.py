@@ -100,7 +100,7 @@ def restore_cluster(ctx: ModuleContext) -> Object:
                 result = run_operation(restore)
     except PcError as error:
         # A rollback may also have been killed between the journal's end and the broker's start.
-        is_repeated = error.reason == "nothing_to_roll_back" and ctx.params["confirm_name"]
+        is_repeated = error.reason == "nothing_to_roll_back" and ctx.options.confirm_name
         if is_repeated or error.partial_result.get("state") == ROLLED_BACK:
             error.partial_result = _start_broker_after_rollback(ctx, error.partial_result)
         raise
@@ -155,8 +155,8 @@ class Restore(LoopOperation[RestoreState]):
         """
         ctx = self.ctx
         store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
-        keys = store.read_verification_keys(ctx.params["signing_key_file"])
-        build_plan = build_rollback_plan if ctx.params["rollback"] else build_restore_plan
+        keys = store.read_verification_keys(ctx.options.signing_key_file)
+        build_plan = build_rollback_plan if ctx.options.rollback else build_restore_plan
         plan = build_plan(ctx, keys, ctx.progress)
         self.undoes_earlier_restore = bool(plan.abandoned and plan.confirmed)
         if plan.abandoned and plan.confirmed:
@@ -193,7 +193,7 @@ class Restore(LoopOperation[RestoreState]):
 
     def start(self) -> None:
         """Create the loop's observer and executor, and warn about clients that cannot be blocked."""
-        ctx, kube, params, plan = self.ctx, self.ctx.kube, self.ctx.params, self.restore_plan
+        ctx, kube, params, plan = self.ctx, self.ctx.kube, self.ctx.options, self.restore_plan
         manifest, journal = plan.manifest, plan.journal
         if plan.lost_class:
             kube.apply(plan.lost_class)  # as deploy does, so that it owns the same fields
@@ -210,7 +210,7 @@ class Restore(LoopOperation[RestoreState]):
         self.options = RestoreRunOptions(
             run_id=journal.run,
             rollback=not manifest,
-            is_quorum_recovery=params["recovery"],
+            is_quorum_recovery=params.recovery,
             start_first_ordinals=manifest.layout.start_first if manifest else (),
             starts_broker=self.starts_broker,
             **read_timing_options(params),
@@ -280,7 +280,7 @@ class Restore(LoopOperation[RestoreState]):
         if get_rule(failure.reason).control_lost:
             return None
         if not (
-            self.ctx.params["on_failure"] == "rollback"
+            self.ctx.options.on_failure == "rollback"
             or (failure.reason in ("data_damaged", "quorum_lives") and not journal.stopped)
         ):
             return None
@@ -312,7 +312,7 @@ class Restore(LoopOperation[RestoreState]):
                 summary += (
                     f" No backup has these, so recreate any that you miss: {'; '.join(NOT_IN_BACKUPS)}."
                 )
-                if self.ctx.params["signing_key_file"]:
+                if self.ctx.options.signing_key_file:
                     secret_name = get_signing_key_secret_name(self.ctx.name)
                     summary += (
                         " Give the key file to later backups too, or store it as the entry key of the Secret"

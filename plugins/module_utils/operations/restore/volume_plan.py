@@ -35,7 +35,7 @@ def choose_copies(ctx: ModuleContext, manifest: Manifest) -> CopyChoice:
     """Return which copies a new restore uses."""
     source_ordinal, lost_copies = None, []
     if manifest.difference:
-        ordinal = ctx.params.get("ordinal")
+        ordinal = ctx.options.ordinal
         source_ordinal = manifest.source.ordinal if ordinal is None else ordinal
     labels = local_snapshots.index_node_labels(manifest)
     if labels and (nodes := try_list_nodes(ctx.kube)):

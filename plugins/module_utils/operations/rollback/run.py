@@ -42,12 +42,12 @@ class Rollback(RollingUpdate):
         """Choose the revision, and dry-run its pod template."""
         ctx, kube = self.ctx, self.ctx.kube
         statefulset = require_statefulset(kube, ctx.namespace, ctx.name)
-        if ctx.params["unfinished_only"] and not history.has_unfinished_rollout(statefulset):
+        if ctx.options.unfinished_only and not history.has_unfinished_rollout(statefulset):
             return Plan(False, _build_nothing_to_roll_back_result(ctx))
         revisions = history.list_owned_revisions(
             kube.list_objects("ControllerRevision", ctx.namespace).items, statefulset
         )
-        self._target = history.choose_rollback_revision(revisions, statefulset, ctx.params["revision"])
+        self._target = history.choose_rollback_revision(revisions, statefulset, ctx.options.revision)
         revision, current = self._target["metadata"]["name"], statefulset["spec"]["template"]
         self._template = admin_credentials.keep_current_credentials(
             ctx.profile, history.get_revision_template(self._target), current

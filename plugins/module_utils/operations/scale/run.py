@@ -80,7 +80,7 @@ class ScaleOperation(StepwiseOperation):
     def observe_initial_state(self) -> StepState:
         """Observe the cluster. A voter without a pod is no problem if the user has asked for its removal."""
         state = super().observe_initial_state()
-        if self.ctx.params["replicas"] and decide.list_absent_voters(state, self.scale_options):
+        if self.ctx.options.replicas and decide.list_absent_voters(state, self.scale_options):
             self.ignored_reason_codes += ("voter_unexpected",)
             state = super().observe_initial_state()
         return state
@@ -231,7 +231,7 @@ class ScaleOperation(StepwiseOperation):
         if update is None or not decide.build_plan(state, self.scale_options):
             return
         try:
-            apply_config_maps(self.ctx.kube, update.config_maps, self.ctx.params["force"], dry_run=True)
+            apply_config_maps(self.ctx.kube, update.config_maps, self.ctx.options.force, dry_run=True)
         except FieldConflict as conflict:
             message = (
                 "Cannot scale: the list of members in the server's ConfigMap must change, but another field"
@@ -303,7 +303,7 @@ class ScaleOperation(StepwiseOperation):
         elif isinstance(action, PermitAction):
             change_permit(self.ctx.kube, self.ctx.namespace, action)
         elif isinstance(action, ApplyPeerConfig):
-            apply_config_maps(self.ctx.kube, action.config_maps, self.ctx.params["force"])
+            apply_config_maps(self.ctx.kube, action.config_maps, self.ctx.options.force)
         super().apply_write(action, state)
 
     def _hold_log_for_new_member(self, state: StepState) -> None:
@@ -362,7 +362,7 @@ def scale_cluster(ctx: ModuleContext) -> Object:
 
     :raises PcError: a precondition failed, or the operation stopped.
     """
-    requested_replicas = ctx.params["replicas"]
+    requested_replicas = ctx.options.replicas
     if requested_replicas is not None:
         require_odd_replicas(requested_replicas)
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from ...backups import key_files
 from ...backups.catalog import warn_about_unused_repository
@@ -12,6 +13,7 @@ from ...backups.methods import METHODS
 from ...backups.store import BackupStore
 from ...base.aliases import Object
 from ...base.errors import Refused
+from ...base.options import ModuleOptions
 from ...base.wait import Waiter
 from ...cluster.model import Reason
 from ...cluster.volumes.model import find_csi_driver
@@ -23,7 +25,6 @@ from ...engine.context import ModuleContext
 from ...engine.option_spelling import normalize_option
 from ...k8s.storage.snapshots import VolumeSnapshotClient
 from ..backup.options import (
-    BACKUP_SPEC,
     choose_method_without_snapshots,
     parse_options,
 )
@@ -36,18 +37,16 @@ def check_backup_settings(ctx: ModuleContext, playbook: str, variables: Object) 
 
     :raises PcError: the Jobs cannot work with these variables.
     """
-    params = {
-        **ctx.params,
-        **{name: option.get("default") for name, option in BACKUP_SPEC.items()},
-        **{name.removeprefix("pc_").removeprefix("backup_"): value for name, value in variables.items()},
-    }
-    if params["method"]:
-        params["method"] = normalize_option(
-            "method", params["method"], "pc_backup_method", {"choices": METHODS}
-        )
+    params = ModuleOptions.from_params(
+        vars(ctx.options)
+        | {name.removeprefix("pc_").removeprefix("backup_"): value for name, value in variables.items()}
+    )
+    if params.method:
+        method_name = normalize_option("method", params.method, "pc_backup_method", {"choices": METHODS})
+        params = replace(params, method=method_name)
     if playbook == "backup":  # decided now, because the Jobs' Role depends on it
         chosen = choose_method_without_snapshots(ctx, params)
-        params |= chosen
+        params = replace(params, **chosen)
         variables |= {f"pc_backup_{name}": value for name, value in chosen.items()}
     options = parse_options(params)
     mover = build_data_mover_config(ModuleContext(params, True, True), {}, {})
@@ -60,7 +59,7 @@ def check_backup_settings(ctx: ModuleContext, playbook: str, variables: Object) 
         warnings += key_files.warn_about_text_lines(keys or ())
         warnings += warn_about_unused_repository(bool(mover.repository) and not method.STORES_SEPARATE_COPY)
         if options.source == "snapshot":
-            _check_snapshot_class(ctx, params["snapshot_class"])
+            _check_snapshot_class(ctx, params.snapshot_class)
     if method.NEEDS_SECRET or (playbook == "drill" and mover.repository):
         warnings += _check_repository(ctx, mover)
     return warnings

@@ -48,7 +48,7 @@ ObjectKey = tuple[str, str, str]  # kind, namespace and name
 
 def apply_schedules(ctx: ModuleContext) -> dict[str, t.Any]:
     """Make the cluster's CronJobs match the option ``schedules``, and return the module's result."""
-    if ctx.params["schedules"] is None:
+    if ctx.options.schedules is None:
         cronjobs = _list_own_objects(ctx, "CronJob", ctx.namespace)
         result = _build_result(ctx, cronjobs, [], [])
         return {**result, "summary": f"{result['summary']} To change the schedules, set pc_schedules."}
@@ -65,7 +65,7 @@ class Schedule(Operation):
     def plan(self) -> Plan:
         """Compare the desired objects with the stored objects, by server-side dry runs."""
         ctx = self.ctx
-        self._schedules = options.parse_schedules(ctx.params["schedules"])
+        self._schedules = options.parse_schedules(ctx.options.schedules or {})
         warnings: list[Reason] = []
         spec = _build_spec(ctx, self._schedules, warnings) if self._schedules else None
         desired = render.build_objects(spec) if spec else []
@@ -155,18 +155,20 @@ def _build_spec(
 
     :param warnings: is extended with the warnings about the options.
     """
-    params = ctx.params
-    image = validate_pinned_image("image", params["image"] or render.DEFAULT_IMAGE, render.DEFAULT_IMAGE)
+    params = ctx.options
+    image = validate_pinned_image("image", params.image or render.DEFAULT_IMAGE, render.DEFAULT_IMAGE)
     pushgateway_image = validate_pinned_image(
-        "pushgateway_image", params["pushgateway_image"], render.DEFAULT_PUSHGATEWAY_IMAGE
+        "pushgateway_image", params.pushgateway_image, render.DEFAULT_PUSHGATEWAY_IMAGE
     )
-    variables = {playbook: options.select_variables(playbook, params["variables"]) for playbook in schedules}
+    variables = {playbook: options.select_variables(playbook, params.variables) for playbook in schedules}
     if render.needs_admission_policy(schedules):
         cluster_rights.require_policy_api(ctx)
     statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
     for playbook in variables.keys() - {"status"}:
         warnings += check_backup_settings(ctx, playbook, variables[playbook])
-        variables[playbook] |= {f"pc_{name}": params[name] for name in OBJECT_DEFAULTS_SPEC if params[name]}
+        variables[playbook] |= {
+            f"pc_{name}": value for name, value in params.select(OBJECT_DEFAULTS_SPEC).items() if value
+        }
     if "pc_checks" in variables.get("status", {}):
         _check_custom_checks(variables["status"]["pc_checks"])
     options.check_image_has_packages(image, variables.get("status", {}))
@@ -179,17 +181,17 @@ def _build_spec(
     secrets |= {
         entry["name"] for entry in template["spec"].get("imagePullSecrets") or () if entry.get("name")
     }
-    secrets |= set(params["pull_secrets"])
+    secrets |= set(params.pull_secrets)
     return render.ScheduleSpec(
         ctx.namespace,
         ctx.name,
         schedules,
         collection_parts.split_archive(ctx.name, _read_archive()),
         image,
-        time_zone=params["time_zone"],
+        time_zone=params.time_zone,
         variables=variables,
         pushgateway_image=pushgateway_image,
-        scrapers=choose_scrapers(ctx.kube, params["http_clients"]) if params["network_policy"] else None,
+        scrapers=choose_scrapers(ctx.kube, params.http_clients) if params.network_policy else None,
         pod_secrets=sorted(name for name in secrets if not names.is_admin_secret_copy(name, ctx.name)),
         tls_secret=_find_tls_secret(ctx),
         user_id=get_openshift_project_uid(namespace) or DEFAULT_RUN_AS_USER,

@@ -44,7 +44,7 @@ def check_capacity(
         pods.append((broker_pod, broker.container))
 
     # A request to a dead node would only time out. A minimum of 0 turns off all requests to kubelets.
-    nodes = {pod.node for pod, _container in pods if pod.ready and ctx.params["min_free_percent"] != 0}
+    nodes = {pod.node for pod, _container in pods if pod.ready and ctx.options.min_free_percent != 0}
     used: dict[tuple[str, str], int] = {}
     for summary in read_node_statistics(ctx.kube, nodes):
         used |= views.parse_memory_stats(summary, ctx.namespace)

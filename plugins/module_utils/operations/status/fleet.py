@@ -14,6 +14,7 @@ from concurrent import futures
 
 from ...base.aliases import Object, Options
 from ...base.errors import BadInput, PcError, Refused
+from ...base.options import ModuleOptions
 from ...base.redact import Redactor, sanitize_line
 from ...base.spelling.metrics_dest import parse_pushgateway_url
 from ...base.wait import describe_wait, wait_scope
@@ -40,11 +41,13 @@ def check_fleet(ctx: ModuleContext) -> Object:
 
     :raises Refused: a cluster with ``must_pass`` is not healthy. The error carries the result.
     """
-    clusters = _validate_clusters(ctx.params["clusters"])
-    dest = ctx.params["metrics_dest"] or ""
+    clusters = _validate_clusters(ctx.options.clusters)
+    dest = ctx.options.metrics_dest or ""
     parse_pushgateway_url(dest)  # reject an invalid URL before the checks, and in check mode too
     defaults = {
-        name: ctx.params[name] for name in (*AUTH_SPEC, *CLUSTER_SPEC) if ctx.params[name] is not None
+        name: value
+        for name, value in ctx.options.select([*AUTH_SPEC, *CLUSTER_SPEC]).items()
+        if value is not None
     }
     _raise_open_file_limit()
     entries = fleet_table.sort_worst_first(
@@ -57,7 +60,7 @@ def check_fleet(ctx: ModuleContext) -> Object:
         "screen": fleet_table.build_screen(entries, time.time()),
         "clusters": entries,
     }
-    if (dest or ctx.params["format"] == "openmetrics") and not ctx.check_mode:
+    if (dest or ctx.options.format == "openmetrics") and not ctx.check_mode:
         try:
             result["metrics_dest"] = _publish(entries, dest)
         except PcError as error:
@@ -153,13 +156,13 @@ def _raise_variable_error(error: Options) -> t.NoReturn:
     raise Refused(error["reason"], Redactor().redact_text(error["msg"]), "")
 
 
-def _reject_impossible_names(params: Options) -> None:
+def _reject_impossible_names(params: ModuleOptions) -> None:
     """Raise BadInput for a name that no cluster can have. Such a cluster would be reported as down."""
-    for option, pattern in _NAME_PATTERN_BY_OPTION.items():
-        if not re.fullmatch(pattern, params[option]):
+    for option, value in params.select(_NAME_PATTERN_BY_OPTION).items():
+        if not re.fullmatch(_NAME_PATTERN_BY_OPTION[option], value):
             raise BadInput(
                 option,
-                params[option],
+                value,
                 "it is not a valid Kubernetes name.",
                 "Use only lower-case letters, digits and dashes. In an INI inventory, put each comment on a"
                 " line of its own.",
@@ -167,7 +170,7 @@ def _reject_impossible_names(params: Options) -> None:
 
 
 def _check_health_and_disconnect(ctx: ModuleContext) -> Object:
-    _reject_impossible_names(ctx.params)
+    _reject_impossible_names(ctx.options)
     try:
         return check_health(ctx)
     finally:

@@ -136,7 +136,7 @@ def _check_through_members(
     if broker and failed_writes is None:
         warnings.append(_explain_unknown_count(broker))
     status, probe = MqttStatus(warnings, [], failed_writes=failed_writes), None
-    if ctx.params["probe"] and not ctx.check_mode:
+    if ctx.options.probe and not ctx.check_mode:
         probe, reason = _run_probe(ctx, observation, mqtt)
         status.problems.extend([reason] if reason else [])
         if reason is None or reason.code != "clients_not_measured":
@@ -191,7 +191,7 @@ def _run_probe(
     from ...engine.clients.probe import ClientProbe
 
     lookup = BrokerLookup(
-        ctx.create_api_client(), ctx.namespace, ctx.name, mqtt.profile, ctx.params["mqtt_secret"], mqtt.pods
+        ctx.create_api_client(), ctx.namespace, ctx.name, mqtt.profile, ctx.options.mqtt_secret, mqtt.pods
     )
     probe = ClientProbe(
         lookup,

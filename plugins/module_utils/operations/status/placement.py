@@ -34,7 +34,7 @@ def report_member_placement(ctx: ModuleContext) -> dict[str, t.Any]:
     concerns = (*outage.find_placement_warnings(layout, statefulset), *_check_network_test(ctx, statefulset))
     if concerns and find_unfinished_restore(ctx):
         concerns = postpone_playbook_hints(concerns)
-    outages, election_ms = _simulate_outages(ctx, statefulset) if ctx.params["what_if"] else ([], 0)
+    outages, election_ms = _simulate_outages(ctx, statefulset) if ctx.options.what_if else ([], 0)
 
     screen = [(text, "note") for text in report.format_reasons_with_hints(concerns)]
     for impact in outages:
@@ -71,7 +71,7 @@ def _simulate_outages(ctx: ModuleContext, statefulset: Object) -> tuple[list[out
     observer = create_observer(ctx, profile)
     observation = observer.observe()
     health = evaluate_health(observation, build_health_limits(ctx, profile))
-    layout = observe.read_node_layout(ctx.kube, statefulset, observation, ctx.params["what_if"])
+    layout = observe.read_node_layout(ctx.kube, statefulset, observation, ctx.options.what_if)
     costs = read_restart_costs(
         ctx.kube, ctx.namespace, observation, profile, observation.sts.config_map if observation.sts else ""
     )
@@ -79,6 +79,6 @@ def _simulate_outages(ctx: ModuleContext, statefulset: Object) -> tuple[list[out
     placement = read_shards_with_offsets(observer, observation, {member.id for member in observation.members})
     impacts = [
         outage.simulate_outage(node_or_zone, layout, observation, health, placement)
-        for node_or_zone in ctx.params["what_if"]
+        for node_or_zone in ctx.options.what_if
     ]
     return impacts, costs.estimate_election_downtime_ms(max(1, len(observation.members) - 1))

@@ -36,8 +36,8 @@ class ProtectionReport(t.NamedTuple):
 
 def read_protection(ctx: ModuleContext, observation: Observation, health: Health) -> ProtectionReport:
     """Return the age of the last backup and restore test, and the last result of each operation."""
-    params, store = ctx.params, BackupStore(ctx.kube, ctx.namespace, ctx.name)
-    keys = _read_keys(store, params["signing_key_file"])
+    params, store = ctx.options, BackupStore(ctx.kube, ctx.namespace, ctx.name)
+    keys = _read_keys(store, params.signing_key_file)
     backups = call_or_return_failure(Reason, _list_backups, store, keys)
     leases = call_or_return_failure(lambda *_failure: None, _read_leases, ctx)
     receipts = call_or_return_failure(
@@ -49,14 +49,8 @@ def read_protection(ctx: ModuleContext, observation: Observation, health: Health
     last_runs = operations["last"]
     return ProtectionReport(
         {"protection": protection, "operations": operations},
-        list_protection_warnings(
-            protection, last_runs, params["backup_max_age"], params["proof_max_age"], now
-        )
-        + (
-            []
-            if isinstance(backups, Reason)
-            else check_destination(backups, keys, bool(params["repository"]))
-        ),
+        list_protection_warnings(protection, last_runs, params.backup_max_age, params.proof_max_age or 0, now)
+        + ([] if isinstance(backups, Reason) else check_destination(backups, keys, bool(params.repository))),
         format_protection_lines(protection, last_runs, now),
     )
 
@@ -67,7 +61,7 @@ def read_last_successes(ctx: ModuleContext) -> LastSuccesses:
     :raises Forbidden: the account may not list backups.
     """
     store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
-    keys = _read_keys(store, ctx.params["signing_key_file"])
+    keys = _read_keys(store, ctx.options.signing_key_file)
     return find_last_successes(_list_backups(store, keys), keys)
 
 

@@ -11,6 +11,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ...base.errors import BadInput, PcError, Refused
+from ...base.options import ModuleOptions
 from ...base.redact import sanitize_line
 from ...base.timing import STUCK_TIMEOUT_SPEC
 from ...base.wait import Clock, StuckDetector, WaitResult, describe_wait_by_reasons, wait_until_stable
@@ -70,23 +71,24 @@ HEALTH_SPEC: dict[str, t.Any] = {
 
 def check_health_and_publish(ctx: ModuleContext) -> dict[str, t.Any]:
     """Run the ``pc_health`` module. Metrics are published after a failure too, so none stay out of date."""
-    if ctx.params["metrics_dest"] is None:
+    dest = ctx.options.metrics_dest
+    if dest is None:
         return check_health(ctx)
     # Imported here, so that a plain health check does not load this code.
     from ...base.spelling.metrics_dest import parse_pushgateway_url
     from .metrics import render_metrics
     from .publish import publish_metrics
 
-    url = parse_pushgateway_url(ctx.params["metrics_dest"])
+    url = parse_pushgateway_url(dest)
     if ctx.check_mode:
         return check_health(ctx)
     labels = {"namespace": ctx.namespace, "statefulset": ctx.name}
-    if host := (url.fragment if url else "") or ctx.params["inventory_host"]:
+    if host := (url.fragment if url else "") or ctx.options.inventory_host:
         labels["inventory_host"] = host
 
     def publish(result: dict[str, t.Any]) -> str:
         text = render_metrics([(labels, result)], time.time())
-        return publish_metrics(ctx.params["metrics_dest"], text, labels)
+        return publish_metrics(dest, text, labels)
 
     try:
         result = check_health(ctx)
@@ -106,21 +108,21 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
 
     Polling ends when the cluster is healthy, when a problem looks permanent, or when the wait times out.
     """
-    params = ctx.params
-    checks = CustomChecks(params["checks"])
+    params = ctx.options
+    checks = CustomChecks(params.checks)
     _validate_params(params)
-    configured_percent = params["min_free_percent"]
+    configured_percent = params.min_free_percent
     min_free_percent = DEFAULT_MIN_FREE_PERCENT if configured_percent is None else configured_percent
     observer = create_observer(
         ctx,
         ctx.choose_server_profile(None),
         measure=min_free_percent > 0,
-        content=params["content"],
+        content=params.content,
         profile_of=ctx.choose_server_profile,
     )
     progress, resource_version, has_logged_wait = ctx.progress, "", False
     problems: Sequence[Reason] = ()
-    is_assumed_stable = params["assume_stable"]
+    is_assumed_stable = params.assume_stable
 
     def observe() -> ObservedHealth:
         nonlocal resource_version, problems, is_assumed_stable
@@ -130,7 +132,7 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         resource_version = observation.pods_resource_version
         stale_ms = PROFILES[observation.profile].quorum_ack_stale_ms
         limits = HealthLimits(
-            params["max_lag"], stale_ms, min_free_percent, require_verified_content=params["must_pass"]
+            params.max_lag, stale_ms, min_free_percent, require_verified_content=params.must_pass
         )
         health = evaluation.evaluate_health(observation, limits)
         health = evaluation.add_health_problems(
@@ -141,16 +143,16 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         describe_wait_by_reasons(problems)
         if expiry_message := ctx.kube.describe_expiring_credentials():
             health = evaluation.add_health_warning(health, Reason("login_ends", expiry_message))
-        if params["wait_timeout"]:
+        if params.wait_timeout:
             progress.log_changes(report.format_member_lines(observation, health))
-        elif params["measure_timeout"] and evaluation.is_only_waiting_for_volume_stats(observation, health):
+        elif params.measure_timeout and evaluation.is_only_waiting_for_volume_stats(observation, health):
             progress.log_changes([f"waiting: {reason.code}: {reason.message}" for reason in health.reasons])
         return observation, health
 
     def pause(seconds: float) -> None:
         nonlocal has_logged_wait
-        if params["stable_seconds"] and not (has_logged_wait or is_assumed_stable):
-            progress.log(_describe_stability_wait(params["stable_seconds"], problems))
+        if params.stable_seconds and not (has_logged_wait or is_assumed_stable):
+            progress.log(_describe_stability_wait(params.stable_seconds, problems))
             has_logged_wait = True
         ctx.kube.wait_for_change("Pod", ctx.namespace, resource_version, seconds)
 
@@ -158,15 +160,15 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         return not evaluation.is_only_waiting_for_volume_stats(*last)
 
     is_stuck = StuckDetector[ObservedHealth](
-        params["wait_patience"], lambda pair: evaluation.find_persistent_problem_code(pair[1])
+        params.wait_patience, lambda pair: evaluation.find_persistent_problem_code(pair[1])
     )
     wait_result = wait_until_stable(
         observe,
         is_good=lambda pair: pair[1].healthy,
-        should_give_up=is_stuck if params["wait_timeout"] else is_volume_stats_wait_over,
-        stable_seconds=params["stable_seconds"],
+        should_give_up=is_stuck if params.wait_timeout else is_volume_stats_wait_over,
+        stable_seconds=params.stable_seconds,
         was_stable=lambda: is_assumed_stable,
-        timeout_seconds=params["wait_timeout"] or params["measure_timeout"],
+        timeout_seconds=params.wait_timeout or params.measure_timeout,
         clock=Clock(pause=pause),
     )
     return _explain_and_report(ctx, observer, wait_result)
@@ -181,13 +183,13 @@ def _explain_and_report(
     ctx: ModuleContext, observer: Observer, wait_result: WaitResult[ObservedHealth]
 ) -> dict[str, t.Any]:
     """Read what is needed only once, after the last observation, and return the module's result."""
-    params = ctx.params
+    params = ctx.options
     observation, health = wait_result.last_observation
     statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace) if observation.sts else None
     health = explain_health_problems(ctx, statefulset, observation, health)
     observer = replace(observer, profile=ctx.choose_server_profile(statefulset))
     shards, single_copies, warnings = (
-        (None, None, []) if params["wait_timeout"] else _report_unreplicated_topics(observer, observation)
+        (None, None, []) if params.wait_timeout else _report_unreplicated_topics(observer, observation)
     )
     broker = None
     if statefulset:
@@ -197,7 +199,7 @@ def _explain_and_report(
         warnings += list_client_stall_warnings(observation, observer.profile)
         warnings += held_logs.list_status_warnings(observation, observer.profile)
         warnings += check_network_policy(ctx.kube, statefulset, observation)
-        warnings += stamp.check_layout(statefulset) if params["protection"] else []
+        warnings += stamp.check_layout(statefulset) if params.protection else []
         if single_copies == [] and message_placement.has_duty(observer.profile, statefulset):
             # Different leaders then affect no client, and a membership change reports them itself.
             health = replace(
@@ -217,7 +219,7 @@ def _explain_and_report(
         "memory": [],
     }
     managed_broker = broker_view = None
-    if statefulset and has_message_storage(observer.profile) and (params["protection"] or params["probe"]):
+    if statefulset and has_message_storage(observer.profile) and (params.protection or params.probe):
         from ...engine.volumes.broker_pvc_act import check_broker_pvc
         from ...render.config import check_timer_queues
         from .agents import check_agents
@@ -228,7 +230,7 @@ def _explain_and_report(
         details["messages_flow"] = mqtt.messages_flow
         details["broker_failed_writes"] = mqtt.failed_writes
         details |= mqtt.details
-        volume = check_broker_pvc(ctx, managed_broker, params["min_free_percent"])
+        volume = check_broker_pvc(ctx, managed_broker, params.min_free_percent)
         agents = check_agents(ctx.kube, statefulset, managed_broker.pod if managed_broker else None)
         health = evaluation.add_broker_problems(health, [*volume.reasons, *agents.problems, *mqtt.problems])
         known = {(each.code, each.member) for each in (*health.reasons, *health.concerns)}
@@ -241,10 +243,10 @@ def _explain_and_report(
             broker_view, notes = build_view(managed_broker, not mqtt.problems, mqtt.describe()), []
         else:
             notes = [*mqtt.describe(), *notes]
-    elif statefulset and params["probe"]:
+    elif statefulset and params.probe:
         text = f"The profile {observer.profile.name} does not support MQTT test messages, so none was sent."
         warnings.append(Reason("clients_not_measured", text, hint="Leave ``pc_status_probe`` unset."))
-    if params["protection"] and not _is_api_unusable(observation):
+    if params.protection and not _is_api_unusable(observation):
         from ...cluster.volumes.shared_folders import warn_about_shared_folders
         from ...engine.volumes.broker_pvc_act import read_view
         from .capacity import check_capacity
@@ -299,22 +301,22 @@ def _report_unreplicated_topics(
     return placement.shards, [shard_loss.build_unreplicated_topics_result(loss) for loss in losses], warnings
 
 
-def _validate_params(params: dict[str, t.Any]) -> None:
-    if params["stable_seconds"] >= max(1, params["wait_timeout"]):
+def _validate_params(params: ModuleOptions) -> None:
+    if params.stable_seconds >= max(1, params.wait_timeout):
         hint = (
             "Set ``pc_step_timeout`` higher than ``pc_stable_seconds``. If you call the module directly, set"
             " ``wait_timeout`` higher than ``stable_seconds``."
         )
         raise BadInput(
             "stable_seconds",
-            params["stable_seconds"],
-            f"it must be shorter than the wait timeout, which is {params['wait_timeout']} s.",
+            params.stable_seconds,
+            f"it must be shorter than the wait timeout, which is {params.wait_timeout} s.",
             hint,
         )
-    if not 0 <= (params["min_free_percent"] or 0) < 100:
+    if not 0 <= (params.min_free_percent or 0) < 100:
         raise BadInput(
             "min_free_percent",
-            params["min_free_percent"],
+            params.min_free_percent,
             "it must be a percentage from 0 to 99.",
             "Set ``pc_min_free_percent`` to a value in that range; 0 skips the free space check.",
         )
@@ -325,7 +327,7 @@ def _build_result_or_fail(
     health: Health,
     details: dict[str, t.Any],
     notes: list[str],
-    params: dict[str, t.Any],
+    params: ModuleOptions,
     broker: report.BrokerView | None = None,
 ) -> dict[str, t.Any]:
     """Return the module's result.
@@ -348,14 +350,14 @@ def _build_result_or_fail(
         **report.build_health_result(observation, health),
     }
     is_probe_missing = any(reason.code == "clients_not_measured" for reason in health.reasons)
-    if is_probe_missing or (params["must_pass"] and not (wait_result.is_stable and health.healthy)):
+    if is_probe_missing or (params.must_pass and not (wait_result.is_stable and health.healthy)):
         reasons = health.reasons or (
             Reason("not_stable", "The cluster did not stay healthy for long enough."),
         )
         # A hint of its own marks the cause that explains the other findings.
         main_code = reasons[0].code if reasons[0].hint else evaluation.find_persistent_problem_code(health)
         first = next((reason for reason in reasons if reason.code == main_code), reasons[0])
-        waited_text = f" after {wait_result.elapsed_seconds:.0f} s" if params["wait_timeout"] else ""
+        waited_text = f" after {wait_result.elapsed_seconds:.0f} s" if params.wait_timeout else ""
         raise Refused(
             first.code,
             f"The cluster is not healthy{waited_text}: {first.code}: {first.message}",

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 
 from ...base.aliases import Object
 from ...base.errors import PcError
@@ -27,7 +28,7 @@ def continue_with_broker(ctx: ModuleContext, result: Object, planned_image: str)
 
     :param planned_image: the members' next image, which check mode has not staged; empty if there is none.
     """
-    is_due = ctx.params["update_broker"] if ctx.check_mode else result.get("state") == "done"
+    is_due = ctx.options.update_broker if ctx.check_mode else result.get("state") == "done"
     if not (is_due and has_message_storage(ctx.profile)):
         return result
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
@@ -35,9 +36,7 @@ def continue_with_broker(ctx: ModuleContext, result: Object, planned_image: str)
         return result
     members = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
     image = (planned_image if ctx.check_mode else "") or ctx.profile.find_template_container(members)["image"]
-    needs_update = ctx.params["update_broker"] and (
-        broker.container["image"] != image or broker.is_restart_due
-    )
+    needs_update = ctx.options.update_broker and (broker.container["image"] != image or broker.is_restart_due)
     if ctx.check_mode:
         return _preview(ctx, result, image) if needs_update else result
     if needs_update or outages.is_stopped_for_offline_upgrade(broker):
@@ -66,7 +65,7 @@ def _update(ctx: ModuleContext, broker: Broker) -> bool:
     if outages.is_stopped_for_offline_upgrade(broker):  # that run was killed at its last step
         return bool(lifecycle.finish_restart(ctx, {}))
     # The members' trial has covered the broker, with the user's choice about untested images.
-    step = ctx.with_params(action="update", allow_unknown_version=True)
+    step = ctx.with_options(replace(ctx.options, action="update", allow_unknown_version=True))
     return bool(
         run_operation(Deployment(step, read_settings(ctx.kube, ctx.namespace, broker.name)))["changed"]
     )

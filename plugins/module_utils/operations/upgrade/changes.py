@@ -8,6 +8,7 @@ import copy
 import typing as t
 
 from ...base.aliases import Object, Options
+from ...base.options import ModuleOptions
 from ...cluster import object_defaults, sizing
 from ...cluster.object_defaults import ObjectDefaults
 from ...engine.resize_rules import is_resource_only_change
@@ -36,26 +37,26 @@ class Changes(t.NamedTuple):
     log_level: str
 
 
-def parse_changes(profile: Profile, params: Options) -> Changes:
+def parse_changes(profile: Profile, params: ModuleOptions) -> Changes:
     """Return the changes that the module's parameters request, or raise BadInput."""
-    image, resources, overrides = params["image"], params["resources"], params["config"] or {}
-    if params["probes"] is not None:
-        probes.build_probes(profile, params["probes"], None)
+    image, resources, overrides = params.image, params.resources, params.config or {}
+    if params.probes is not None:
+        probes.build_probes(profile, params.probes, None)
     if resources is not None:
         resources = validate_resources("resources", resources)
         sizing.reject_limit_below_idle_use(sizing.MEMBER, profile, resources)
-    config.validate_user_env(profile, params["env"] or {})
+    config.validate_user_env(profile, params.env or {})
     options = TemplateOptions(
         image=image and settings.validate_image(image),
         resources=resources,
-        probes=params["probes"],
-        env=params["env"],
+        probes=params.probes,
+        env=params.env,
         drops_mqtt_password=bool(config.get_by_dotted_path(overrides, MQTT_PASSWORD_PATH)),
-        grace_period=params["grace_period"],
-        pre_stop=params["pre_stop"],
-        member_settings=object_defaults.parse_object_default_options(params["member_settings"] or {}),
+        grace_period=params.grace_period,
+        pre_stop=params.pre_stop,
+        member_settings=object_defaults.parse_object_default_options(params.member_settings or {}),
     )
-    return Changes(params["template"], options, overrides, config.validate_log_level(params["log_level"]))
+    return Changes(params.template, options, overrides, config.validate_log_level(params.log_level))
 
 
 def limit_member_settings(

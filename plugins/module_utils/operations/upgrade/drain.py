@@ -7,8 +7,9 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ...base.aliases import Object, Options
+from ...base.aliases import Object
 from ...base.errors import BadInput, Refused, raise_first, report_changed_on_error
+from ...base.options import ModuleOptions
 from ...cluster import report, views
 from ...cluster.model import Reason
 from ...cluster.nodes import drain
@@ -32,28 +33,28 @@ class RestartRequest(t.NamedTuple):
     node_names: list[str]  # the nodes to drain, sorted; empty for a restart
 
 
-def parse_request(params: Options) -> RestartRequest:
+def parse_request(params: ModuleOptions) -> RestartRequest:
     """Return the module parameters as a request for a restart or a drain.
 
     :raises BadInput: ``nodes`` is empty, or is combined with ``ordinal``.
     """
-    if params["nodes"] is not None and not params["nodes"]:
+    if params.nodes is not None and not params.nodes:
         raise BadInput(
             "nodes", [], "it must name at least one node.", "Set ``pc_node`` to the nodes to drain."
         )
-    if params["nodes"] and params["ordinal"] is not None:
+    if params.nodes and params.ordinal is not None:
         raise BadInput(
             "ordinal",
-            params["ordinal"],
+            params.ordinal,
             "it cannot be combined with the option nodes, because a drain selects the members by node.",
             "Omit ``pc_ordinal`` to drain nodes, or omit ``pc_node`` to restart one member.",
         )
-    return RestartRequest(params["ordinal"], sorted(set(params["nodes"] or ())))
+    return RestartRequest(params.ordinal, sorted(set(params.nodes or ())))
 
 
 def restart_or_drain(ctx: ModuleContext) -> Object:
     """Restart members, or move the members and then the broker off the given nodes. Return the result."""
-    request = parse_request(ctx.params)
+    request = parse_request(ctx.options)
     if not request.node_names:
         return run_operation(Restart(ctx, request.ordinal))
     result = run_operation(Drain(ctx, request.node_names))
@@ -86,7 +87,7 @@ class Drain(Restart):
         )
         # A node may have been deleted since an unfinished drain was started.
         checked = [name for name in node_names if name in layout.nodes or not self.restart_plan.is_resumed]
-        cordon = ctx.params["cordon"]
+        cordon = ctx.options.cordon
         if refusals := drain.check_drain_preconditions(ctx.name, layout, checked, cordon, moves):
             raise_first([*refusals, *(self.list_failed_preconditions() if moves else ())])
 

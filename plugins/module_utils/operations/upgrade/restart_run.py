@@ -21,7 +21,7 @@ from ...engine.service_removal import forecast_client_stall
 from ...k8s.client import require_statefulset
 from . import checks, forecast, restart, stage
 from .moves.volume_keeper import can_keep_volumes_mounted
-from .run import ROLLOUT_SPEC, RollingUpdate, build_upgrade_options, validate_timing_options
+from .run import RollingUpdate, build_upgrade_options, validate_timing_options
 
 
 class Restart(RollingUpdate):
@@ -130,10 +130,8 @@ class RestartForRepair(RollingUpdate):
     state_annotation = "restarting"
 
     def __init__(self, ctx: ModuleContext, ordinal: int) -> None:
-        """Use the defaults for the options of a rolling update that the calling module does not have."""
         validate_timing_options(ctx)
-        defaults = {name: option.get("default") for name, option in ROLLOUT_SPEC.items()}
-        super().__init__(replace(ctx, params=defaults | ctx.params))
+        super().__init__(ctx)
         self._ordinal = ordinal
 
     def plan(self) -> Plan:

@@ -78,17 +78,17 @@ def build_upgrade_options(
     ctx: ModuleContext, leader_last: bool, max_updated_members: int | None, is_rollback: bool = False
 ) -> UpgradeOptions:
     """Return the options of a rolling update, built from the module's parameters."""
-    params = ctx.params
+    params = ctx.options
     return UpgradeOptions(
         leader_last=leader_last,
         max_updated_members=max_updated_members,
-        rest_partition=params["rest_partition"],
+        rest_partition=params.rest_partition,
         is_rollback=is_rollback,
-        final_stable_seconds=params.get("final_stable_seconds"),
-        has_write_probe=params["write_probe"],
-        max_write_gap_ms=params["max_write_gap_ms"],
-        mqtt_secret=params["mqtt_secret"],
-        may_switch_images=params.get("in_place", False),
+        final_stable_seconds=params.final_stable_seconds,
+        has_write_probe=params.write_probe,
+        max_write_gap_ms=params.max_write_gap_ms,
+        mqtt_secret=params.mqtt_secret,
+        may_switch_images=bool(params.in_place),
         **read_timing_options(params),
     )
 
@@ -98,7 +98,7 @@ def validate_timing_options(ctx: ModuleContext) -> None:
 
     :raises BadInput: ``stable_seconds`` is negative, or is not less than ``step_timeout``.
     """
-    stable_seconds, step_timeout = ctx.params["stable_seconds"], ctx.params["step_timeout"]
+    stable_seconds, step_timeout = ctx.options.stable_seconds, ctx.options.step_timeout
     if not 0 <= stable_seconds < step_timeout:
         problem = f"it must be 0 or more, and less than the step timeout of {step_timeout} s."
         raise BadInput(
@@ -147,7 +147,7 @@ class RollingUpdate(LoopOperation[UpgradeState]):
         super().__init__(ctx)
         self.title = f"the {self.name}"
         self.result = {"receipt": {}, "receipt_path": ""}
-        self.observer = replace(create_operation_observer(ctx), measure=ctx.params["min_free_percent"] > 0)
+        self.observer = replace(create_operation_observer(ctx), measure=bool(ctx.options.min_free_percent))
         self.recent_observation: Observation | None = None  # saves the next one, while it is recent
         self._limits = build_health_limits(ctx)
         self._volume_keeper = VolumeKeeper(ctx)
@@ -228,7 +228,7 @@ class RollingUpdate(LoopOperation[UpgradeState]):
     def act(self) -> Object:
         """Run the loop, and then close the storage engine ports that only the old pods used."""
         ctx = self.ctx
-        self._client_gate = ClientGate(ctx, self.restart_plan.annotation, ctx.params["write_probe"])
+        self._client_gate = ClientGate(ctx, self.restart_plan.annotation, ctx.options.write_probe)
         self._recorder = UpgradeRecorder(ctx, self.name, self._client_gate)
         self._executor = UpdateExecutor(
             ctx, self._client_gate, self.state_annotation, self.restart_plan.annotation

@@ -136,7 +136,7 @@ def defer_if_offline(ctx: ModuleContext, operation: Operation) -> Object:
         return {"offline": False, **run_operation(operation)}
     except Refused as error:
         if not (
-            ctx.params["defer_offline"] and error.reason in ("offline_upgrade_needed", "upgrade_unfinished")
+            ctx.options.defer_offline and error.reason in ("offline_upgrade_needed", "upgrade_unfinished")
         ):
             raise
         return {"offline": True, "changed": False}

@@ -65,18 +65,18 @@ class Draft(t.NamedTuple):
 
 def parse_request(ctx: ModuleContext) -> StageRequest:
     """Return the module parameters as a request to stage a pod template, or raise BadInput."""
-    params = ctx.params
+    params = ctx.options
     return StageRequest(
         changes=parse_changes(ctx.profile, params),
         options=stage.StageOptions(
-            params["allow_downgrade"], params["allow_unknown_version"], is_deployment=bool(params["template"])
+            params.allow_downgrade, params.allow_unknown_version, is_deployment=bool(params.template)
         ),
-        order=params["order"],
-        force=params["force"],
-        bring_image=params["bring_image"],
-        image_timeout=params["image_timeout"],
-        backup_max_age=params["backup_max_age"],
-        proof_max_age=params["proof_max_age"],
+        order=params.order,
+        force=params.force,
+        bring_image=params.bring_image,
+        image_timeout=params.image_timeout,
+        backup_max_age=params.backup_max_age,
+        proof_max_age=params.proof_max_age or 0,
     )
 
 
@@ -174,7 +174,7 @@ class Staging(Operation):
             )
         else:
             stage.apply_config_maps(ctx.kube, draft.rebuilt_config_maps, request.force)
-        return {**self.result, "lease_holder": ctx.lock.hand_over() if ctx.params["keep_lease"] else ""}
+        return {**self.result, "lease_holder": ctx.lock.hand_over() if ctx.options.keep_lease else ""}
 
 
 def _draft_template(ctx: ModuleContext, request: StageRequest) -> Draft:

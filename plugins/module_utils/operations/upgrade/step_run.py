@@ -19,7 +19,7 @@ from .stage import check_staged_storage_format
 
 def update_requested_members(ctx: ModuleContext) -> Object:
     """Update members to the new pod template, and return the module's result."""
-    return continue_with_broker(ctx, run_operation(MemberUpdate(ctx)), ctx.params["planned_image"])
+    return continue_with_broker(ctx, run_operation(MemberUpdate(ctx)), ctx.options.planned_image)
 
 
 class MemberUpdate(RollingUpdate):
@@ -30,7 +30,7 @@ class MemberUpdate(RollingUpdate):
 
     def __init__(self, ctx: ModuleContext) -> None:
         super().__init__(ctx)
-        self.inherited_lease = ctx.params["lease_holder"]
+        self.inherited_lease = ctx.options.lease_holder
 
     def plan(self) -> Plan:
         """Return whether a member, the update strategy or the update's state has to change."""
@@ -44,7 +44,7 @@ class MemberUpdate(RollingUpdate):
 
     def _choose_options(self, observation: Observation) -> None:
         leader_last = self._statefulset["spec"].get("updateStrategy", {}).get("type") == "OnDelete"
-        limit = _resolve_max_updated_members(self.ctx.params["to"], observation, leader_last)
+        limit = _resolve_max_updated_members(self.ctx.options.to, observation, leader_last)
         self.options = build_upgrade_options(self.ctx, leader_last, limit)
 
     def check(self) -> None:
@@ -69,7 +69,7 @@ class MemberUpdate(RollingUpdate):
             self.changed = True
             self._statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
             self._choose_options(self.observer.observe())
-        if ctx.params["in_place"] and ctx.params["to"] == "all":
+        if ctx.options.in_place and ctx.options.to == "all":
             earlier = resize_pods_in_place(ctx, self._statefulset) or earlier
         if earlier:
             self.changed |= earlier["changed"]

@@ -8,6 +8,7 @@ import time
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.connection import AUTH_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.context import (
     CLUSTER_SPEC,
@@ -35,7 +36,7 @@ def probe_health(namespace: str, **options: t.Any) -> Object:
 def build_health_context(namespace: str, **options: t.Any) -> ModuleContext:
     """Return a ModuleContext for health checks. Its connections stay open between checks."""
     params = {**DEFAULTS, "namespace": namespace, **options}
-    return ModuleContext(params, False)
+    return ModuleContext(ModuleOptions.from_params(params), False)
 
 
 def run_health_check(ctx: ModuleContext) -> Object:

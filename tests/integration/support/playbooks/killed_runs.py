@@ -22,6 +22,7 @@ from collections.abc import Container, Iterable, Iterator
 from unittest import mock
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.connection import AUTH_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.context import (
     CLUSTER_SPEC,
@@ -162,7 +163,7 @@ def main(name: str, params_json: str, *kill_points: str) -> None:
     if function := params.pop("kill_before", ""):
         path = f"ansible_collections.{COLLECTION}.plugins.module_utils.{function}"
         mock.patch(path, lambda *_args, **_options: kill_self(function)).start()
-    ctx = ModuleContext({**defaults, **params}, False)
+    ctx = ModuleContext(ModuleOptions.from_params({**defaults, **params}), False)
     with mock.patch.object(module, "run") as run_mock:
         module.main()
     work = run_mock.call_args.args[0]

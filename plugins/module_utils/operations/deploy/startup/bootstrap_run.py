@@ -139,9 +139,7 @@ class Bootstrap(LoopOperation[BootstrapState]):
 
     def __init__(self, ctx: ModuleContext) -> None:
         super().__init__(ctx)
-        self.options = Timing(
-            step_timeout=ctx.params["wait_timeout"], stuck_timeout=ctx.params["wait_patience"]
-        )
+        self.options = Timing(step_timeout=ctx.options.wait_timeout, stuck_timeout=ctx.options.wait_patience)
         self._stuck_timer = StuckDetector[BootstrapState](self.options.stuck_timeout, _get_stuck_reason_code)
         self._states_before_restarts: list[BootstrapState] = []
         self._restart_join_stall_timer()

@@ -14,8 +14,9 @@ import shlex
 from collections.abc import Mapping
 from dataclasses import replace
 
-from ....base.aliases import Object, Options
+from ....base.aliases import Object
 from ....base.errors import Conflict, Refused, TimedOut
+from ....base.options import ModuleOptions
 from ....base.wait import describe_wait, poll_until_timeout
 from ....cluster import names, views
 from ....cluster.history import drop_empty_fields, get_revision_template
@@ -43,14 +44,14 @@ CONTROLLER_TIMEOUT_SECONDS = 30.0
 NULL_VALUES = (None,)  # some API servers write an unset timestamp as null
 
 
-def parse_cluster_options(params: Options) -> ClusterSpec:
+def parse_cluster_options(params: ModuleOptions) -> ClusterSpec:
     """Return the cluster as the options alone describe it.
 
     :raises BadInput: a name, the number of members or the image is invalid.
     """
-    profile = PROFILES[DEFAULT_PROFILE if params["profile"] == AUTO_PROFILE else params["profile"]]
+    profile = PROFILES[DEFAULT_PROFILE if params.profile == AUTO_PROFILE else params.profile]
     cluster = settings.parse_cluster_spec(params, profile)
-    if (params["config"] or params["statefulset"]) and (image := choose_image_for_profile(params)):
+    if (params.config or params.statefulset) and (image := choose_image_for_profile(params)):
         settings.validate_image(image)
     return cluster
 
@@ -61,10 +62,10 @@ def resolve_cluster_spec(ctx: ModuleContext) -> ClusterSpec:
     The returned server profile can differ from the existing StatefulSet's. A later check rejects such a
     change, unless no member has ever run.
     """
-    params, requested_profile = ctx.params, ctx.params["profile"]
+    params, requested_profile = ctx.options, ctx.options.profile
     cluster = parse_cluster_options(params)
     # Creating only a StorageClass must not require permission to read the StatefulSet.
-    if not (params["config"] or params["statefulset"]):
+    if not (params.config or params.statefulset):
         return cluster
 
     image = choose_image_for_profile(params)
@@ -72,19 +73,19 @@ def resolve_cluster_spec(ctx: ModuleContext) -> ClusterSpec:
     cluster = replace(cluster, profile=choose_desired_profile(statefulset, requested_profile, image))
     return (
         cluster
-        if params["replicas"]
+        if params.replicas
         else replace(cluster, replicas=_infer_member_count(ctx, statefulset) or cluster.replicas)
     )
 
 
-def choose_image_for_profile(params: Options) -> str:
+def choose_image_for_profile(params: ModuleOptions) -> str:
     """Return the image that selects the profile; empty if there is none.
 
     A call that writes only the configuration ignores an image of an unknown server. The call that creates the
     members reports that image, unless it names the profile.
     """
     image = settings.get_server_image(params)
-    return image if params["statefulset"] or versions.detect_profile_from_image(image) else ""
+    return image if params.statefulset or versions.detect_profile_from_image(image) else ""
 
 
 def choose_desired_profile(statefulset: Object | None, requested_profile: str, image: str) -> Profile:

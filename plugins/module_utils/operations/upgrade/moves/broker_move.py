@@ -83,7 +83,7 @@ def _check_move(ctx: ModuleContext, broker: Broker, pod: Object, node_names: lis
     volume_name = (read_pvc(ctx.kube, ctx.namespace, broker.name) or {}).get("spec", {}).get("volumeName")
     disk = ctx.kube.get("PersistentVolume", volume_name) if volume_name else None
     nodes = node_search.read_nodes_for_moves(ctx.kube, [node_search.PodToPlace(pod, disk, [])], node_names)
-    if any(can_return_to_node(nodes[name], pod, ctx.params["cordon"]) for name in nodes.keys() & node_names):
+    if any(can_return_to_node(nodes[name], pod, ctx.options.cordon) for name in nodes.keys() & node_names):
         raise Refused("node_open", "The pod could be scheduled on a drained node again.")
     others = [node for name, node in nodes.items() if name not in node_names]
     if destinations := scheduling.list_schedulable_nodes(pod, disk, others, []):

@@ -29,6 +29,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.base.err
     Refused,
     Unreachable,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.timing import Timing
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import helper_pods, lease
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.context import ModuleContext
@@ -134,7 +135,9 @@ class Run(t.NamedTuple):
 @pytest.fixture
 def run(tmp_path: pathlib.Path) -> Iterator[Run]:
     params = {"namespace": "ns", "name": "pc", "step_timeout": 5, "receipt_dest": ""}
-    ctx = ModuleContext({**params, "progress_file": str(tmp_path / "lines")}, check_mode=False)
+    ctx = ModuleContext(
+        ModuleOptions.from_params({**params, "progress_file": str(tmp_path / "lines")}), check_mode=False
+    )
     with ApiServer() as server, (tmp_path / f"lines{PROGRESS_LOCK_SUFFIX}").open("wb") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()

@@ -9,6 +9,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import object_defaults
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.connection import AUTH_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.context import ModuleContext
@@ -356,7 +357,10 @@ def test_module_reads_the_statefulsets_labels_to_inherit_only_once_when_it_first
     )
     options = {**dict.fromkeys(AUTH_SPEC), "host": "http://127.0.0.1:9", "api_key": "k", "request_timeout": 1}
     ctx = ModuleContext(
-        {**options, "namespace": "n", "name": "pc", "labels": {"told": 1}, "annotations": {}}, False
+        ModuleOptions.from_params(
+            {**options, "namespace": "n", "name": "pc", "labels": {"told": 1}, "annotations": {}}
+        ),
+        False,
     )
     assert ctx.kube and not reads
     ctx.kube.create(build_pod())

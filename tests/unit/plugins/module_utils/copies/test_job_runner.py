@@ -9,6 +9,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput, Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wait import Waiter
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.job_runner import JobRunner
@@ -102,7 +103,7 @@ def build_mover_config(
     """
     params = {name: option.get("default") for name, option in MOVER_SPEC.items()} | options
     kube = SimpleNamespace(get=lambda *_args: {"metadata": {"annotations": annotations or {}}})
-    ctx = SimpleNamespace(params=params, namespace="ns", name="pc", kube=kube)
+    ctx = SimpleNamespace(options=ModuleOptions(**params), namespace="ns", name="pc", kube=kube)
     return build_data_mover_config(t.cast(t.Any, ctx), {}, template)
 
 

@@ -11,6 +11,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput, Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import object_defaults
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import (
     job_runner,
@@ -88,9 +89,8 @@ def test_existing_mover_job_is_not_reused_if_the_service_account_or_security_con
 
 @pytest.mark.parametrize("name", ["arn:aws:iam::1:role/backup", "me@project.iam.example", "ns/name", "A"])
 def test_service_account_option_rejects_cloud_iam_identities_and_other_invalid_names(name: str) -> None:
-    params = {key: option.get("default") for key, option in mover_options.MOVER_SPEC.items()}
     kube = SimpleNamespace(get=lambda *args: None)
-    ctx = SimpleNamespace(params={**params, "service_account": name}, namespace="ns", name="pc", kube=kube)
+    ctx = SimpleNamespace(options=ModuleOptions(service_account=name), namespace="ns", name="pc", kube=kube)
     with pytest.raises(BadInput, match="service_account"):
         mover_options.build_data_mover_config(t.cast(t.Any, ctx), {}, {})
 

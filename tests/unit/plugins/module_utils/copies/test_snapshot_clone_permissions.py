@@ -8,6 +8,7 @@ import typing as t
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wait import Waiter
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.scheduling import (
@@ -150,7 +151,10 @@ def test_volume_clone_uses_only_permissions_that_are_checked_first() -> None:
     assert kube.live["PersistentVolume", seed.volume]["spec"]["claimRef"]["name"] == "data-pc-1"
     copier.delete_unused_clone(seed.volume, "data-pc-1")
 
-    checked = [*(need for need in needs.for_operation({}) if need.is_certain), table.CLONE_VOLUMES]
+    checked = [
+        *(need for need in needs.for_operation(ModuleOptions.from_params({})) if need.is_certain),
+        table.CLONE_VOLUMES,
+    ]
     permissions = [
         each for need in checked for rule in need.rules for each in rule.list_permissions(Target("n", "pc"))
     ]

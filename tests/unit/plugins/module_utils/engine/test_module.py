@@ -42,7 +42,7 @@ def test_kubeconfig_content_is_neither_logged_nor_returned(
     monkeypatch.setattr(
         AnsibleModule, "log", lambda _self, *result, **more: logged.append(f"{result} {more}")
     )
-    result = run_module(capsys, lambda ctx: {"same": ctx.params["kubeconfig"] == given}, kubeconfig=given)
+    result = run_module(capsys, lambda ctx: {"same": ctx.options.kubeconfig == given}, kubeconfig=given)
     assert logged and module.CONTENT_PLACEHOLDER in str(logged)
     for secret in ("swordfish", "marlin77", "c3dvcmRmaXNo"):
         assert secret not in f"{logged} {result}"
@@ -57,11 +57,11 @@ def test_a_nested_secret_is_used_but_neither_logged_nor_returned(
         AnsibleModule, "log", lambda _self, *result, **more: logged.append(f"{result} {more}")
     )
     members = {"env": {"DB_PASSWORD": "swordfish", "LEVEL": "loud"}, "image": "pc:1"}
-    spec = {"members": {"type": "dict"}}
-    options = {"members": members, "proxy": "http://me:marlin77@p:1"}
+    spec = {"statefulset": {"type": "dict"}}
+    options = {"statefulset": members, "proxy": "http://me:marlin77@p:1"}
 
     def work(ctx: context.ModuleContext) -> Object:
-        return {"same": ctx.params["members"] == members and ctx.params["proxy"] == options["proxy"]}
+        return {"same": ctx.options.statefulset == members and ctx.options.proxy == options["proxy"]}
 
     with patch_module_args(options), pytest.raises(SystemExit):
         module.run(work, spec)
@@ -76,7 +76,7 @@ def test_a_nested_secret_is_used_but_neither_logged_nor_returned(
 
 def test_module_receives_a_kubeconfig_path_unchanged(capsys: pytest.CaptureFixture[str]) -> None:
     assert (
-        run_module(capsys, lambda ctx: {"path": ctx.params["kubeconfig"]}, kubeconfig="~/a b")["path"]
+        run_module(capsys, lambda ctx: {"path": ctx.options.kubeconfig}, kubeconfig="~/a b")["path"]
         == "~/a b"
     )
 

@@ -10,6 +10,7 @@ import threading
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base import wait
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.wait_reminder import (
     remind_while_silent,
@@ -21,14 +22,16 @@ from tests.integration.support.eventually import wait_until
 @pytest.fixture
 def ctx(tmp_path):
     (tmp_path / "lines").touch()
-    context = ModuleContext({"progress_file": str(tmp_path / "lines")}, check_mode=False)
+    context = ModuleContext(
+        ModuleOptions.from_params({"progress_file": str(tmp_path / "lines")}), check_mode=False
+    )
     with remind_while_silent(context, silence_seconds=0.05):
         yield context
     assert not context.is_connected
 
 
 def wait_for_reminders(ctx, text):
-    path = pathlib.Path(ctx.params["progress_file"])
+    path = pathlib.Path(ctx.options.progress_file)
     wait_until(lambda: path.read_text().count(text) >= 3, seconds=20, pause=0.02)
     return path.read_text()
 

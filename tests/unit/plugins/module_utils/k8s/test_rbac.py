@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Forbidden
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import check, needs, table
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import (
@@ -18,7 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 
 TARGET = Target("mq", "pc", "scratch")
 EVERYTHING = {"verbs": ["*"], "apiGroups": ["*"], "resources": ["*"]}
-OPERATION = needs.for_operation({})
+OPERATION = needs.for_operation(ModuleOptions.from_params({}))
 
 
 class FakeKube:

@@ -21,6 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.base.err
     PcError,
     Refused,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names as cluster_names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.deploy import apply, plan
@@ -248,7 +249,9 @@ def build_params(**statefulset: t.Any) -> dict[str, t.Any]:
 
 def test_new_cluster_gets_an_immutable_secret_copy_that_the_pod_template_references() -> None:
     objects = apply.build_desired_objects(
-        build_cluster_spec("v0_4"), build_params(), build_facts(build_secret(**VALID_CREDENTIALS))
+        build_cluster_spec("v0_4"),
+        ModuleOptions.from_params(build_params()),
+        build_facts(build_secret(**VALID_CREDENTIALS)),
     )
     (copy,) = (o for o in objects if o["kind"] == "Secret")
     assert copy["immutable"] is True and cluster_names.is_admin_secret_copy(
@@ -267,7 +270,7 @@ def test_changing_the_admin_password_changes_the_pod_template() -> None:
     statefulsets = [
         apply.build_desired_objects(
             build_cluster_spec("v0_4"),
-            build_params(),
+            ModuleOptions.from_params(build_params()),
             build_facts(build_secret(**{**VALID_CREDENTIALS, "password": password})),
         )[-1]
         for password in ("one", "two")
@@ -286,7 +289,7 @@ def test_deploy_gives_the_admin_secret_to_a_cluster_that_has_the_published_crede
         {"data": old_config},
         admin_secret=admin_credentials.AdminSecret(build_secret(**VALID_CREDENTIALS)),
     )
-    objects = apply.build_desired_objects(cluster, build_params(), existing_facts)
+    objects = apply.build_desired_objects(cluster, ModuleOptions.from_params(build_params()), existing_facts)
     assert admin_credentials.get_referenced_secret_name(V0_4, objects[-1]["spec"]["template"])
 
 
@@ -464,7 +467,9 @@ OLD_COPY = admin_credentials.build_immutable_secret_copy(
     build_cluster_spec("v0_4"), admin_credentials.parse_credentials(build_secret(**VALID_CREDENTIALS))
 )
 STATEFULSET = apply.build_desired_objects(
-    build_cluster_spec("v0_4"), build_params(), build_facts(build_secret(**VALID_CREDENTIALS))
+    build_cluster_spec("v0_4"),
+    ModuleOptions.from_params(build_params()),
+    build_facts(build_secret(**VALID_CREDENTIALS)),
 )[-1]
 MANIFEST = build_manifest(objects=[STATEFULSET])
 CHANGED_SECRET = build_secret(**{**VALID_CREDENTIALS, "password": "another one"})
@@ -559,7 +564,7 @@ def test_restore_drill_gets_random_credentials_under_the_referenced_secret_name(
         and first["data"].keys() == OLD_COPY["data"].keys()
     )
     statefulset_without_secret = apply.build_desired_objects(
-        build_cluster_spec("contract"), build_params(), build_facts(None)
+        build_cluster_spec("contract"), ModuleOptions.from_params(build_params()), build_facts(None)
     )[-1]
     assert not admin_secret.build_restore_test_secrets(
         build_cluster_spec("contract"), statefulset_without_secret

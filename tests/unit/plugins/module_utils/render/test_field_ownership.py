@@ -11,6 +11,7 @@ from collections.abc import Callable
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import object_defaults
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     DECLARED_FIELDS_ANNOTATION,
@@ -227,7 +228,10 @@ def plan_config(files: Object, values: Object, level: str) -> Object:
     )
     options = {"values": values, "log_level": level, "versioned": True, "admin_secret": ""}
     params = {"config": options, "statefulset": OPTIONS}
-    return t.cast(Object, config_plan.build_desired_config_maps(CLUSTER, params, facts)[-1]["data"])
+    return t.cast(
+        Object,
+        config_plan.build_desired_config_maps(CLUSTER, ModuleOptions.from_params(params), facts)[-1]["data"],
+    )
 
 
 @pytest.mark.parametrize("level", ["", "debug"])
@@ -264,7 +268,8 @@ def complete_upgrade_template(
         "member_settings",
     )
     parsed = changes.parse_changes(
-        CLUSTER.profile, {**dict.fromkeys(names), "image": image, "log_level": "", **params}
+        CLUSTER.profile,
+        ModuleOptions.from_params({**dict.fromkeys(names), "image": image, "log_level": "", **params}),
     )
     options, warnings = changes.limit_member_settings(CLUSTER, statefulset, parsed.options)
     current = get_template(statefulset)
@@ -348,6 +353,5 @@ def test_an_omitted_size_comes_from_the_statefulset_or_else_the_smallest_pvc() -
         (None, None, [], None),
         ("5Gi", build_statefulset(), pvcs, "5Gi"),
     ):
-        options = {"storage_size": given}
-        existing_objects.keep_current_storage_size(options, statefulset, existing)
+        options = existing_objects.keep_current_storage_size({"storage_size": given}, statefulset, existing)
         assert options["storage_size"] == expected

@@ -11,6 +11,7 @@ from collections.abc import Mapping
 import pytest
 import yaml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes.data_annotations import (
     DATA_ANNOTATION_KEY,
 )
@@ -78,7 +79,10 @@ def build_options(values: t.Any = None) -> t.Any:
 def render_deployed_files(facts: DeployFacts, values: t.Any = None) -> dict[str, str]:
     """Return the files that the role config writes."""
     params = {**build_options(values), "statefulset": None, "storage": None, "create_namespace": False}
-    return t.cast(dict[str, str], apply.build_desired_objects(CLUSTER, params, facts)[-1]["data"])
+    return t.cast(
+        dict[str, str],
+        apply.build_desired_objects(CLUSTER, ModuleOptions.from_params(params), facts)[-1]["data"],
+    )
 
 
 def get_effective_settings(files: Mapping[str, str], patch: int = 11) -> dict[str, int]:
@@ -302,7 +306,12 @@ def test_deploy_on_kept_pvcs_uses_the_server_settings_recorded_on_them_or_their_
 )
 def test_changing_the_raft_group_count_is_refused(facts: DeployFacts, is_refused: bool) -> None:
     params = build_options(values={"meta_runtime": {"data_raft_group_num": 2}})
-    reasons = [each.reason for each in config_plan.check_raft_group_counts_unchanged(CLUSTER, params, facts)]
+    reasons = [
+        each.reason
+        for each in config_plan.check_raft_group_counts_unchanged(
+            CLUSTER, ModuleOptions.from_params(params), facts
+        )
+    ]
     assert reasons == ["raft_groups_changed"] * is_refused
 
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.backup.plan import (
     export_object,
 )
@@ -24,7 +25,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from ..contract import ADDED, CONTRACT_CLASS, CONTRACT_SET, overlay
 
 DEFAULTS = {name: spec.get("default") for name, spec in settings.STATEFULSET_SPEC.items()}
-settings.apply_default_image(DEFAULTS, PROFILES["contract"])
+DEFAULTS["image"] = settings.choose_default_image(PROFILES["contract"])
 STORAGE = {name: spec.get("default") for name, spec in settings.STORAGE_SPEC.items()}
 
 
@@ -82,7 +83,9 @@ def test_deploy_warns_about_config_options_that_the_server_ignores_and_an_image_
         "config": {"values": {}, "log_level": "", **config},
         "statefulset": {**DEFAULTS, **statefulset_options},
     }
-    warnings = "; ".join(render.list_option_warnings(build_cluster_spec(profile), params))
+    warnings = "; ".join(
+        render.list_option_warnings(build_cluster_spec(profile), ModuleOptions.from_params(params))
+    )
     assert expected in warnings and bool(expected) == bool(warnings)
 
 

@@ -9,6 +9,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.destroy import (
     run as destroy,
 )
@@ -53,13 +54,16 @@ def test_deploy_rejects_an_invalid_option_with_its_value_a_reason_code_and_a_hin
 ) -> None:
     params = {**PARAMS, **options}
     with pytest.raises(BadInput) as error:
-        render.validate_options(settings.parse_cluster_spec(params, PROFILES["contract"]), params)
+        render.validate_options(
+            settings.parse_cluster_spec(ModuleOptions.from_params(params), PROFILES["contract"]),
+            ModuleOptions.from_params(params),
+        )
     assert error.value.reason == reason and value in str(error.value) and error.value.hint
 
 
 @pytest.mark.parametrize("confirmation", ["", "placement", "PLACEMENT-CENTER"])
 def test_destroy_requires_the_exact_cluster_name(confirmation: str) -> None:
-    ctx: t.Any = types.SimpleNamespace(name=NAME, params={"confirm": confirmation})
+    ctx: t.Any = types.SimpleNamespace(name=NAME, options=ModuleOptions(confirm=confirmation))
     with pytest.raises(BadInput) as error:
         destroy.destroy_cluster(ctx)
     assert error.value.reason == "not_confirmed"

@@ -12,6 +12,7 @@ from collections.abc import Iterator, Mapping
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.compat import tomllib
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.option_validation import (
     validate_resources,
     validate_size,
@@ -38,7 +39,9 @@ DEFAULTS = {
 
 
 def parse_cluster(profile: str = "contract", **overrides: t.Any) -> settings.ClusterSpec:
-    return settings.parse_cluster_spec({**DEFAULTS, **overrides}, PROFILES[profile])
+    return settings.parse_cluster_spec(
+        ModuleOptions.from_params({**DEFAULTS, **overrides}), PROFILES[profile]
+    )
 
 
 IMAGES = [

@@ -11,6 +11,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
@@ -69,7 +70,7 @@ DEFAULT_PARAMS: Object = {
 
 
 def build_options(**overrides: t.Any) -> plan.BackupOptions:
-    return parse_options({**DEFAULT_PARAMS, **overrides})
+    return parse_options(ModuleOptions.from_params({**DEFAULT_PARAMS, **overrides}))
 
 
 RESTIC = {"method": "restic", "repository": BUCKET}

@@ -6,6 +6,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backups import retention
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.schedule_names import (
     JOB_VARIABLE,
 )
@@ -38,6 +39,6 @@ def test_default_retention_applies_only_to_a_scheduled_backup_without_rules(
         replace(MANIFEST, id=str(n), lineage=Lineage("1", False, n), scheduled=letter == "S")
         for n, letter in enumerate("MSSSMSSSSSS", 1)
     ]
-    policy = options.parse_options(DEFAULTS | rules).retention
+    policy = options.parse_options(ModuleOptions.from_params(DEFAULTS | rules)).retention
     found, _warnings = retention.select_expired_backups(list(map(ReadableBackup, taken)), taken[-1], policy)
     assert [int(each.id) for each in found] == expired

@@ -5,6 +5,7 @@
 import dataclasses
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.deploy import class_choice
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.deploy.plan import (
     DeployFacts,
@@ -136,7 +137,12 @@ def test_any_storage_option_turns_the_choice_off(storage, class_name, expected):
         "storage": None if storage is None else defaults | storage,
         "statefulset": {"storage_class": class_name},
     }
-    assert (class_choice.fill_in_class_names(params), params["statefulset"]["storage_class"]) == expected
+    given = ModuleOptions(**params)
+    assert (
+        class_choice.is_class_open(given),
+        class_choice.fill_in_class_names(given).members["storage_class"],
+    ) == expected
+    assert given.members["storage_class"] == class_name
 
 
 @pytest.mark.parametrize(

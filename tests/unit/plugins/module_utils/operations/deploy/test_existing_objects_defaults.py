@@ -55,9 +55,9 @@ def build_pvcs(*images: str) -> list[dict[str, t.Any]]:
 def test_deploy_keeps_the_running_image_when_no_image_is_set(
     given: str | None, stateful_set: dict[str, t.Any] | None, expected: str
 ) -> None:
-    options = {"image": given}
-    if not settings.apply_default_image(options, PROFILES["v0_4"]):
-        existing_objects.keep_current_image(options, stateful_set, "server")
+    options = {"image": given or settings.choose_default_image(PROFILES["v0_4"])}
+    if not given:
+        options = existing_objects.keep_current_image(options, stateful_set, "server")
     assert options["image"] == expected
 
 
@@ -110,6 +110,5 @@ USER_CASES: list[tuple[str, int | None, t.Any, t.Any, int | None]] = [
 def test_new_members_default_to_the_first_uid_of_the_openshift_project(
     given_user: int | None, namespace: t.Any, statefulset: t.Any, expected: int | None
 ) -> None:
-    options: dict[str, t.Any] = {"user": given_user}
-    existing_objects.set_default_openshift_user(options, namespace, statefulset)
+    options = existing_objects.add_openshift_user({"user": given_user}, namespace, statefulset)
     assert options["user"] == expected

@@ -8,6 +8,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput, Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     AUTO_PROFILE,
     FIRST_POD_ANNOTATION,
@@ -79,17 +80,19 @@ def test_config_image_option_selects_the_profile_only_if_recognized_and_without_
     config_image: str | None, statefulset: dict[str, str] | None, expected: str
 ) -> None:
     params = {"config": {"image": config_image}, "statefulset": statefulset}
-    assert member_startup.choose_image_for_profile(params) == expected
+    assert member_startup.choose_image_for_profile(ModuleOptions.from_params(params)) == expected
 
 
 def test_config_only_deploy_rejects_keys_that_the_server_release_of_its_image_does_not_have() -> None:
     values = {"mqtt_runtime": {"protocol": {"receive_max": 100}}}
     options = {"values": values, "log_level": "", "admin_secret": ""}
     params = {"storage": None, "statefulset": None, "config": {**options, "image": PUBLISHED_IMAGE}}
-    render.validate_options(build_cluster_spec("v0_4"), params)
+    render.validate_options(build_cluster_spec("v0_4"), ModuleOptions.from_params(params))
     older = {**options, "image": "ghcr.io/robustmq/robustmq:v0.4.9"}
     with pytest.raises(BadInput) as caught:
-        render.validate_options(build_cluster_spec("v0_4"), {**params, "config": older})
+        render.validate_options(
+            build_cluster_spec("v0_4"), ModuleOptions.from_params({**params, "config": older})
+        )
     assert caught.value.reason == "config_other_version"
 
 

@@ -8,6 +8,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Conflict, Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
@@ -69,7 +70,7 @@ class FakeKube:
 def run_destroy(cluster: FakeKube, check_mode: bool = False) -> Object:
     params = {"confirm": "pc", "name": "pc", "namespace": "n", "wait_timeout": 5}
     params |= {"delete_claims": False, "purge": False}
-    ctx = ModuleContext(params, check_mode)
+    ctx = ModuleContext(ModuleOptions.from_params(params), check_mode)
     ctx.__dict__["kube"] = cluster  # replaces the real API client
     return destroy_cluster(ctx)
 

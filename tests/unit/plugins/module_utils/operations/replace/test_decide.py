@@ -13,6 +13,7 @@ from datetime import UTC, datetime
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Member,
@@ -842,7 +843,12 @@ def test_replacement_plan_lists_only_the_remaining_steps() -> None:
 
 def test_replacement_rejects_a_discard_option_that_names_the_wrong_pod_before_any_api_request() -> None:
     params = {name: option.get("default") for name, option in pc_replace_member.SPEC.items()}
-    ctx = ModuleContext({**params, "namespace": "n", "name": "pc", "ordinal": 1, "discard": "pc-0"}, False)
+    ctx = ModuleContext(
+        ModuleOptions.from_params(
+            {**params, "namespace": "n", "name": "pc", "ordinal": 1, "discard": "pc-0"}
+        ),
+        False,
+    )
     with pytest.raises(BadInput, check=lambda error: mentions(error, "discard", "pc-0", "pc-1")) as refused:
         run_replacement(ctx, pc_replace_member.run_after_moving_leaders_if_needed)
     assert refused.value.reason == "not_confirmed"

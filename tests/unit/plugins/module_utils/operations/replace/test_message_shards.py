@@ -9,6 +9,7 @@ from unittest import mock
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput, Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Pvc
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_loss import (
     MessageLoss,
@@ -135,12 +136,16 @@ def test_message_loss_error_says_that_repair_loses_messages_only_for_a_member_wi
 
 
 def test_discard_messages_option_is_parsed_from_pod_names_to_ordinals() -> None:
-    ctx = ModuleContext({"name": "pc", "discard_messages": ["pc-4", " pc-5", ""]}, False)
+    ctx = ModuleContext(
+        ModuleOptions.from_params({"name": "pc", "discard_messages": ["pc-4", " pc-5", ""]}), False
+    )
     assert parse_discard_messages_option(ctx) == {4, 5}
 
 
 @pytest.mark.parametrize("value", ["true", "pc", "1", "other-1", "pc-01", "pc--1"])
 def test_discard_messages_option_rejects_anything_but_pod_names_of_the_cluster(value: str) -> None:
     with pytest.raises(BadInput) as raised:
-        parse_discard_messages_option(ModuleContext({"name": "pc", "discard_messages": [value]}, False))
+        parse_discard_messages_option(
+            ModuleContext(ModuleOptions.from_params({"name": "pc", "discard_messages": [value]}), False)
+        )
     assert raised.value.reason == "not_confirmed"

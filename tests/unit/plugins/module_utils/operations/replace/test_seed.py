@@ -13,6 +13,7 @@ from dataclasses import dataclass, field, replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation, names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import has_all_records
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation, Pvc
@@ -327,10 +328,10 @@ def test_seed_from_option_selects_cloning_and_is_rejected_with_fill_join_or_the_
 ) -> None:
     params = {"fill": fill, "seed_from": source, "ordinal": 1}
     if expected:
-        assert replace_member._choose_how_to_populate_volume(params) == expected
+        assert replace_member._choose_how_to_populate_volume(ModuleOptions.from_params(params)) == expected
         return
     with pytest.raises(BadInput, match="seed_from"):
-        replace_member._choose_how_to_populate_volume(params)
+        replace_member._choose_how_to_populate_volume(ModuleOptions.from_params(params))
 
 
 @pytest.mark.parametrize("source, copied", [(None, 2), (0, 0), (2, 2)])

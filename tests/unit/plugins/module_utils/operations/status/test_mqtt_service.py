@@ -6,6 +6,7 @@ from unittest import mock
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wait import WaitResult
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.clients import model
@@ -38,7 +39,7 @@ def check(monkeypatch):
         monkeypatch.setattr(
             mqtt_service, "_run_probe", lambda *_arguments: (probe, mqtt_service._watch_probe(probe))
         )
-        ctx = mock.Mock(params={"probe": failure is not None}, check_mode=False)
+        ctx = mock.Mock(options=ModuleOptions(probe=failure is not None), check_mode=False)
         return mqtt_service.check_mqtt_service(ctx, mock.Mock(), OBSERVATION, {}, None, None)
 
     return check_service
