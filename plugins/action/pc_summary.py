@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import dataclasses
-import functools
 import os
 import typing as t
 from collections.abc import Iterator, Mapping
@@ -34,9 +33,6 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.input_values import is_unset
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.started_playbook import (
     find_started_playbook,
-)
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.variable_mapping import (
-    load_variable_mapping,
 )
 
 DEFAULT_INVENTORY = "/etc/ansible/hosts"
@@ -140,7 +136,7 @@ class ActionModule(ActionBase):
             },
             is_command_line_complete=started.name == options["operation"],
             check_mode=bool(self._task.check_mode),
-            list_used_variables=functools.cache(self._list_used_variables),
+            list_used_variables=unused_variables.list_used_variables,
         )
         if not started.name:  # a user's own playbook can set variables that a command would not get
             return target
@@ -179,9 +175,6 @@ class ActionModule(ActionBase):
                     yield run_arguments.ExtraVar(str(name))
                 else:
                     yield run_arguments.build_extra_var(str(name), value)
-
-    def _list_used_variables(self, playbook: str) -> set[str]:
-        return unused_variables.list_used_variables(playbook, load_variable_mapping(self._loader))
 
 
 def _list_vault_options() -> list[str]:

@@ -125,7 +125,7 @@ class ActionModule(ActionBase):
             [
                 *self._check_spaces_in_extra_vars(),
                 *self._check_shared_values(raw, evaluator, read_names),
-                *variable_checks.check_overridden_role_variables(variables, self._catalog.mapped),
+                *variable_checks.check_overridden_role_variables(variables, self._catalog.sources),
                 *self._check_ignored_variables(variables, known),
             ]
         )
@@ -137,7 +137,7 @@ class ActionModule(ActionBase):
 
         :param read_names: the variables that the run reads. Only these are rendered and decrypted.
         """
-        known, mapped = self._catalog.known, self._catalog.mapped
+        known = self._catalog.known
         places, given = self._locate(raw), _hide_encrypted(raw)
         values, failures = evaluator.evaluate(read_names)
         rendered = {name: value for name, value in values.items() if value is not raw.get(name, value)}
@@ -148,7 +148,7 @@ class ActionModule(ActionBase):
             *failures,
             *variable_checks.check_rendered_values(rendered, known, places),
             *variable_checks.check_types(
-                given | rendered, mapped, self._catalog.find_role_variable_spec, places
+                given | rendered, self._catalog.sources, self._catalog.find_role_variable_spec, places
             ),
             *variable_sources.check_numbers_altered_by_yaml(self._loader, given),
             *variable_checks.check_extra_vars_altered_by_yaml(typed, given),
@@ -195,13 +195,10 @@ class ActionModule(ActionBase):
             if not argument.startswith("@")
             for name in (self._loader.load(argument) if argument[:1] == "{" else parse_kv(argument))
         }
-        mapped = self._catalog.mapped
-        warnings = unused_variables.warn_about_unused_variables(playbook, names & typed_names, mapped)
+        warnings = unused_variables.warn_about_unused_variables(playbook, names & typed_names)
         # AWX passes the answers of a survey in a file.
         answers = load_extra_vars(self._loader).keys() if "awx_job_id" in variables else set()
-        warnings += unused_variables.warn_about_stored_confirmations(
-            playbook, names - typed_names - answers, mapped
-        )
+        warnings += unused_variables.warn_about_stored_confirmations(playbook, names - typed_names - answers)
         if playbook == "deploy":
             warnings += unused_variables.warn_about_switched_off_variables(
                 names, lambda switch: bool(self._templar.template(variables[switch]))

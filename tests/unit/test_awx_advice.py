@@ -35,7 +35,7 @@ ADVISED = sorted({*re.findall(r"\bpc_\w+", " ".join(TEXTS))} & OptionTable().var
 INVENTORY_VARIABLES = {
     *re.findall(r"``(pc_\w+)``", "".join(re.findall(r"(?s)\nInventory variables\n~+\n(.*?)\n~{4}", GUIDE)))
 }
-USED_BY_PLAYBOOK = {each: unused_variables.list_used_variables(each, MAPPING) for each in PLAYBOOKS.values()}
+USED_BY_PLAYBOOK = {each: unused_variables.list_used_variables(each) for each in PLAYBOOKS.values()}
 SURVEYS = [*JOBS, *DATA["workflow_job_templates"]]
 QUESTIONS = [question for each in SURVEYS for question in each["related"]["survey_spec"]["spec"]]
 # These variables reach a playbook, but no message of that playbook asks for them.

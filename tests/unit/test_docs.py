@@ -23,11 +23,12 @@ from tests.support.documented import PAGES, ROOT, RST, find_playbook_commands
 from tools.manual import docs, reference
 from tools.manual.playbook_pages import PAGE_BY_PLAYBOOK
 from tools.options.role_options import read_argument_spec, read_module_options
+from tools.options.variable_usage import find_known_variables
 
 from .plugins.module_utils.cluster.test_evaluation import LIMITS, load_recorded_observation
 
 PLAYBOOKS = {p.stem for p in (ROOT / "playbooks").glob("*.yml")}
-KNOWN_VARIABLES = checking.find_known_variables(p.read_text() for p in (ROOT / "playbooks").rglob("*.yml"))
+KNOWN_VARIABLES = find_known_variables(p.read_text() for p in (ROOT / "playbooks").rglob("*.yml"))
 MODULES = {p.stem for p in (ROOT / "plugins/modules").glob("pc_*.py")}
 VARIABLES = {name for name in KNOWN_VARIABLES if not name.startswith(checking.INTERNAL_PREFIX)}
 GENERATED = reference.render_generated_files()

@@ -27,6 +27,7 @@ from tools.options.role_options import (
     read_role_defaults,
 )
 from tools.options.table import OptionTable
+from tools.options.variable_usage import render_variable_usage
 from tools.reasons.files import render_reason_files
 from tools.release.version import VERSION_MODULE, render_version_module
 
@@ -36,8 +37,7 @@ PLAYBOOKS = sorted(path.stem for path in (ROOT / "playbooks").glob("*.yml"))
 WRITTEN_SECTIONS = re.compile(r"^## .*?(?=^## Variables$)", re.MULTILINE | re.DOTALL)
 PLAYBOOK_BY_ROLE = dict.fromkeys(("preflight", "storage", "config", "statefulset"), "deploy")
 FORWARDED_VARIABLES = "schedule_variables"  # variables of other playbooks, which keep their meaning
-SHARED_PREFIX = "pc_shared_"  # marks the intermediate variables in names.yml
-VARIABLE = re.compile(r"(?<![\w.])pc_\w+")
+
 CODE_MARKUP = re.compile(r"\b[CV]\(([^)]*)\)")  # Ansible's markup for code and for values
 LINE_WIDTH = 150
 MAX_LISTED_EXCEPTIONS = 6  # a longer "all except" is harder to read than the list itself
@@ -175,7 +175,7 @@ class Meaning(NamedTuple):
 
 def write_generated_files() -> None:
     """Write the files of the option table, and then the pages that are generated from those files."""
-    for render in (render_option_files, render_generated_files):
+    for render in (render_option_files, render_variable_usage, render_generated_files):
         for path, text in render().items():
             path.write_text(text)
 
@@ -315,8 +315,7 @@ def collect_used_variables() -> dict[str, set[str]]:
     plugin = importlib.import_module(
         f"ansible_collections.{COLLECTION}.plugins.plugin_utils.variables.unused_variables"
     )
-    expressions = load_yaml("playbooks/vars/names.yml")
-    return {playbook: plugin.list_used_variables(playbook, expressions) for playbook in PLAYBOOKS}
+    return {playbook: plugin.list_used_variables(playbook) for playbook in PLAYBOOKS}
 
 
 def collect_variable_meanings(table: OptionTable) -> dict[str, dict[Meaning, list[str]]]:
@@ -337,18 +336,6 @@ def collect_variable_meanings(table: OptionTable) -> dict[str, dict[Meaning, lis
             if {"backup", "drill", "status"} & {*playbooks} and "schedule" not in playbooks:
                 playbooks.append("schedule")
     return meanings
-
-
-def find_input_variables(expression: str, expressions: Mapping[str, Any]) -> set[str]:
-    """Return the user-facing variables that a Jinja expression depends on, directly or indirectly."""
-    variables: set[str] = set()
-    for name in VARIABLE.findall(expression):
-        variables |= (
-            find_input_variables(str(expressions[name]), expressions)
-            if name.startswith(SHARED_PREFIX)
-            else {name}
-        )
-    return variables
 
 
 def render_options_page() -> str:

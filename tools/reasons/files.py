@@ -15,6 +15,7 @@ each of its ``codes``:
 """
 
 import json
+import re
 import textwrap
 from collections import Counter
 from collections.abc import Mapping, Sequence
@@ -31,6 +32,8 @@ PAGE = ROOT / "docs/docsite/rst/reason_codes.rst"
 MODULE = ROOT / "plugins/module_utils/base/reason_hints.py"
 DOCSTRING = '"""Generated from ``tools/reasons/subjects`` by ``make reference``. Do not edit."""\n'
 STRING_COLUMNS = 96
+# A hint needs a playbook if it names one, or one of their variables.
+NAMES_PLAYBOOK = re.compile(r"playbook|robustmq\.placement_center\.|\bpc_\w|``[a-z_]+``")
 
 Subject = Mapping[str, Any]
 
@@ -67,7 +70,8 @@ def render_section(subject: Subject) -> str:
 def render_module(subjects: Sequence[Subject]) -> str:
     """Return the Python file with the hints. Ansible ships only Python files with a module."""
     lines = []
-    for code, entry in (item for subject in subjects for item in subject["codes"].items()):
+    entries = [item for subject in subjects for item in subject["codes"].items()]
+    for code, entry in entries:
         parts = textwrap.wrap(
             entry["hint"],
             STRING_COLUMNS,
@@ -78,5 +82,8 @@ def render_module(subjects: Sequence[Subject]) -> str:
         strings = (f"        {json.dumps(part, ensure_ascii=False)}" for part in parts)
         lines += [f'    "{code}": (', *strings, "    ),"]
     license_header = "".join(Path(__file__).read_text().splitlines(keepends=True)[:2])
-    table = "\n".join(["# fmt: off", "HINT_BY_CODE = {", *lines, "}"])
+    codes = [f'    "{code}",' for code, entry in entries if not NAMES_PLAYBOOK.search(entry["hint"])]
+    table = "\n".join(
+        ["# fmt: off", "HINT_BY_CODE = {", *lines, "}", "CODES_WITHOUT_PLAYBOOK = {", *codes, "}"]
+    )
     return f"{license_header}{DOCSTRING}\nfrom __future__ import annotations\n\n{table}\n"

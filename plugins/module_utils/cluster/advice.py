@@ -4,10 +4,10 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable
 from dataclasses import replace
 
+from ..base.reason_hints import CODES_WITHOUT_PLAYBOOK
 from ..base.reasons import get_hint
 from . import content, names, pvc_findings
 from .members import read_fenced_ordinal
@@ -27,8 +27,6 @@ POSTPONED_HINT = "Finish the unfinished operation first. This finding may then b
 # Unlike a restore or a cold backup, these operations can continue only while the members accept writes.
 RESUMED_WITH_QUORUM_CODES = ("bootstrap_unfinished", "replacement_unfinished", "scale_unfinished")
 BLOCKING_OPERATION_CODES = ("restore_unfinished", "upgrade_unfinished")  # no other playbook can run meanwhile
-# A hint needs a playbook if it names one, or one of their variables.
-_PLAYBOOK_ADVICE_PATTERN = re.compile(r"playbook|robustmq\.placement_center\.|\bpc_\w|``[a-z_]+``")
 
 
 def put_unfinished_operation_first(health: Health) -> Health:
@@ -55,10 +53,9 @@ def put_unfinished_operation_first(health: Health) -> Health:
 
 
 def postpone_playbook_hints(findings: Iterable[Reason]) -> tuple[Reason, ...]:
-    """Return the findings, with each hint that needs a playbook replaced by ``POSTPONED_HINT``."""
+    """Return the findings with advice that needs no playbook: their code's hint, or ``POSTPONED_HINT``."""
     return tuple(
-        replace(each, hint=POSTPONED_HINT) if _PLAYBOOK_ADVICE_PATTERN.search(each.format_hint()) else each
-        for each in findings
+        replace(each, hint="" if each.code in CODES_WITHOUT_PLAYBOOK else POSTPONED_HINT) for each in findings
     )
 
 

@@ -12,7 +12,7 @@ import hashlib
 import typing as t
 from collections.abc import Mapping
 
-from ..base.aliases import Object
+from ..base.aliases import Object, Options
 from ..base.options import ModuleOptions, StatefulSetOptions
 from ..cluster import object_defaults, sizing
 from ..cluster.names import (

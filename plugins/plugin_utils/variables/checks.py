@@ -27,9 +27,6 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable
 PREFIX = "pc_"
 INTERNAL_PREFIX = "pc_shared_"  # internal variables of names.yml, never suggested to users
 NAME = re.compile(rf"(?<![\w.]){PREFIX}\w+")  # after a dot, the name is a module
-BOOLEAN_VARIABLE = re.compile(
-    rf"({PREFIX}\w+) \| default\(''\) \| robustmq\.placement_center\.given\((?:true|false)\)"
-)
 # Dictionaries whose values Kubernetes requires to be strings.
 STRING_MAPS = (
     "pc_annotations",
@@ -50,16 +47,7 @@ HINTS = {
 
 Values = Mapping[str, t.Any]
 Known = Mapping[str, bool]  # for each variable, whether it is a boolean
-
-
-def find_known_variables(texts: Iterable[str]) -> dict[str, bool]:
-    """Return the ``pc_`` variables that appear in the text of the playbooks.
-
-    Each name maps to True if the variable is a boolean.
-    """
-    source = "\n".join(texts)
-    flags = {*BOOLEAN_VARIABLE.findall(source)}
-    return {name: name in flags for name in NAME.findall(source)}
+Sources = Mapping[str, Collection[str]]  # for each role variable, the ``pc_`` variables that set it
 
 
 def select_variables_to_check(variables: Values, known: Known, own: Collection[str]) -> dict[str, t.Any]:
@@ -222,23 +210,19 @@ def check_role_values(role: str, values: Values, specs: Values, origins: Mapping
 
 
 def check_types(
-    given: Values, mapped: Values, option: Callable[[str], Values | None], origins: Mapping[str, str]
+    given: Values, sources: Sources, option: Callable[[str], Values | None], origins: Mapping[str, str]
 ) -> list[Refused]:
     """Return an error for each variable whose value does not match its role's argument spec.
 
     Ansible would reject such a value too. But its error would name the role variable instead of the ``pc_``
     variable, and would have no reason code.
 
-    :param mapped: the template that sets each role variable from ``pc_`` variables (``names.yml``).
     :param option: a function that returns the argument spec of a role variable. Its key ``name`` is the
         variable's name without the role's prefix.
     """
-    role_variables: dict[str, str] = {}
-    for name, expression in mapped.items():
-        if isinstance(expression, str) and not name.startswith(("ansible_", INTERNAL_PREFIX)):
-            sources = _find_variables_in_expression(expression, mapped)
-            if len(sources) == 1:
-                role_variables.setdefault(sources.pop(), name)
+    role_variables = {
+        source: name for name, each in reversed([*sources.items()]) if len(each) == 1 for source in each
+    }
 
     found = []
     for name, value in sorted(given.items()):
@@ -282,29 +266,22 @@ def _list_type_errors(name: str, option_name: str, argument_spec: Values, value:
     ]  # before ansible-core 2.19
 
 
-def check_overridden_role_variables(variables: Values, mapped: Values) -> list[Refused]:
+def check_overridden_role_variables(variables: Values, sources: Sources) -> list[Refused]:
     """Return an error for each role variable that an extra variable or a fact overrides.
 
     Such a value takes precedence over the ``pc_`` variable. For example, a ``backup_keep_last`` that is meant
     for another role would delete backups here.
-
-    :param mapped: the template that sets each role variable from ``pc_`` variables (``names.yml``).
     """
     found = []
-    for name, expression in mapped.items():
-        value = variables.get(name, expression)
-        if (
-            not isinstance(expression, str)
-            or name.startswith(("ansible_", INTERNAL_PREFIX))
-            or _is_template_with_pc_variable(value)
-        ):
+    for name, each in sources.items():
+        if name not in variables or _is_template_with_pc_variable(variables[name]):
             continue
-        sources = " and ".join(sorted(_find_variables_in_expression(expression, mapped)))
+        names = " and ".join(each)
         text = (
-            f"An extra variable or a fact sets role variable {name}. That value would override {sources},"
+            f"An extra variable or a fact sets role variable {name}. That value would override {names},"
             " from which the playbook normally sets the role variable."
         )
-        found.append(Refused("variable_overruled", text, f"Set {sources} instead of {name}."))
+        found.append(Refused("variable_overruled", text, f"Set {names} instead of {name}."))
     return found
 
 
@@ -315,18 +292,6 @@ def _is_template_with_pc_variable(value: object) -> bool:
     from another release of the collection.
     """
     return isinstance(value, str) and "{{" in value and bool(NAME.search(value))
-
-
-def _find_variables_in_expression(expression: str, mapped: Values) -> set[str]:
-    """Return the ``pc_`` variables that a Jinja expression reads, directly or via internal variables."""
-    found: set[str] = set()
-    for name in NAME.findall(expression):
-        found |= (
-            _find_variables_in_expression(str(mapped.get(name, "")), mapped)
-            if name.startswith(INTERNAL_PREFIX)
-            else {name}
-        )
-    return found
 
 
 def _describe_invalid_value(value: object, is_flag: bool) -> str:

@@ -14,8 +14,8 @@ from collections.abc import Iterable, Mapping
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import ansible_compat
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.commands import COLLECTION
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.checks import PREFIX
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.unused_variables import ROOT
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.variable_mapping import (
+    ROOT,
     load_variable_mapping,
 )
 

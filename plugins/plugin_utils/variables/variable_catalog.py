@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import (
     checks as variable_checks,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import unused_variables
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import usage
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.cluster_choice import (
     CLUSTER_SELECTORS,
 )
@@ -21,11 +21,11 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable
     find_started_playbook,
 )
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.variable_mapping import (
+    ROOT,
     load_variable_mapping,
 )
 
-PLAYBOOKS = unused_variables.ROOT / "playbooks"
-ROLES = unused_variables.ROOT / "roles"
+ROLES = ROOT / "roles"
 # One role passes these dictionaries of its variables to another.
 OPTION_SETS = ("storage_options", "config_options", "statefulset_options")
 
@@ -36,16 +36,10 @@ class VariableCatalog:
     def __init__(self, loader: t.Any) -> None:
         self._loader = loader
         self.roles = [path.name for path in ROLES.iterdir()]
-        self._list_playbook_words = functools.cache(
-            lambda playbook, skipped: unused_variables.list_playbook_words(playbook, self.mapped, skipped)
-        )
-
-    @functools.cached_property
-    def known(self) -> variable_checks.Known:
-        """The playbook variables."""
-        return variable_checks.find_known_variables(
-            path.read_text(encoding="utf-8") for path in PLAYBOOKS.rglob("*.yml")
-        )
+        self.known: variable_checks.Known = {
+            name: kind == "bool" for kind, names in usage.BY_TYPE.items() for name in names.split()
+        }
+        self.sources = {name: names.split() for name, names in usage.BY_ROLE_VARIABLE.items()}
 
     @functools.cached_property
     def mapped(self) -> Mapping[str, t.Any]:
@@ -69,12 +63,12 @@ class VariableCatalog:
         """Return the variables that are set, and that the play in this file reads."""
         words = set(CLUSTER_SELECTORS)
         if playbook := find_started_playbook([str(play_file)]).name:
-            skipped = (
-                _list_skipped_files(evaluator, "pc_broker_action", "pc_node_off")
+            key = (
+                _choose_broker_key(evaluator, "pc_broker_action", "pc_node_off")
                 if playbook == "broker"
-                else ()
+                else playbook
             )
-            words = self._list_playbook_words(playbook, skipped)
+            words = set(usage.BY_PLAYBOOK[key].split())
         elif "pc_shared_connection" in evaluator.names:  # a user's own play has loaded names.yml
             words = set(self.known)
         return set(filter(self._is_input, (words & evaluator.names) - self.mapped.keys()))
@@ -85,13 +79,13 @@ class VariableCatalog:
         :param is_validated: Ansible will validate the role's arguments, and thereby read all of them.
         """
         is_selective = role == "broker" and not is_validated
-        skipped = _list_skipped_files(evaluator, "broker_action", "broker_node_off") if is_selective else ()
+        key = _choose_broker_key(evaluator, "broker_action", "broker_node_off") if is_selective else role
         private_prefixes = tuple(f"_{each}_" for each in self.roles)  # of templates in the roles' defaults
 
         def is_read(name: str) -> bool:
             return self._is_input(name) or name.startswith(private_prefixes)
 
-        names = filter(is_read, unused_variables.list_role_words(role, skipped) & evaluator.names)
+        names = usage.BY_ROLE[key].split()
         return evaluator.add_referenced(names, lambda name: name in OPTION_SETS or is_read(name))
 
     def _is_input(self, name: str) -> bool:
@@ -102,10 +96,8 @@ class VariableCatalog:
         return self.find_role_variable_spec(name) is not None
 
 
-def _list_skipped_files(
-    evaluator: Evaluator, action_variable: str, node_variable: str
-) -> tuple[pathlib.Path, ...]:
-    """Return the task files that the broker role does not include for its action."""
+def _choose_broker_key(evaluator: Evaluator, action_variable: str, node_variable: str) -> str:
+    """Return the key of ``usage`` for the broker role's action."""
     values, _failures = evaluator.evaluate([action_variable, node_variable])
     action, node = (str(values.get(name) or "").strip().lower() for name in (action_variable, node_variable))
-    return () if action in ("", "deploy") and not node else (ROLES / "broker/tasks/deploy.yml",)
+    return "broker" if action in ("", "deploy") and not node else "broker.operate"

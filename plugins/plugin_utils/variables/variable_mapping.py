@@ -9,8 +9,8 @@ import typing as t
 from collections.abc import Mapping
 
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import ansible_compat
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.unused_variables import ROOT
 
+ROOT = pathlib.Path(__file__).resolve().parents[3]
 MAPPING_FILE = ROOT / "playbooks/vars/names.yml"
 
 

@@ -11,6 +11,7 @@ from tools.environment import ROOT
 from tools.options import role_files, role_options
 from tools.options.files import render_option_files
 from tools.options.table import TABLE_FILE, OptionTable
+from tools.options.variable_usage import find_known_variables, render_variable_usage
 from tools.support.progress import ToolError
 
 
@@ -29,6 +30,7 @@ def list_outdated(files):
 def test_role_files_and_variable_mapping_match_what_the_option_table_generates():
     assert list(OptionTable().roles) == role_options.ROLES
     assert list(list_outdated(render_option_files())) == [], "run make reference"
+    assert list(list_outdated(render_variable_usage())) == [], "run make reference"
 
 
 def test_new_option_table_entry_generates_the_playbook_variable_role_argument_and_module_parameter(
@@ -58,3 +60,16 @@ def test_new_option_table_entry_generates_the_playbook_variable_role_argument_an
 def test_option_table_rejects_an_entry_with_a_misspelled_key_or_role_name(tmp_path, entry):
     with pytest.raises(ToolError, match=r"pc_note.*typo"):
         OptionTable(write_table(tmp_path, pc_note=entry))
+
+
+def test_playbook_scan_finds_the_pc_variables_and_tells_which_of_them_are_booleans() -> None:
+    text = (
+        'x: "{{ pc_image | default(pc_storage_class) }}"\nrobustmq.placement_center.pc_health:'
+        " {}\nnot_pc_this: 1"
+    )
+    flag = "{{ pc_canary | default('') | robustmq.placement_center.given(false) }}"
+    assert find_known_variables([text, flag]) == {
+        "pc_image": False,
+        "pc_storage_class": False,
+        "pc_canary": True,
+    }

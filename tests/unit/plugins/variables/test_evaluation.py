@@ -76,7 +76,7 @@ def test_an_inline_vault_value_needs_the_right_vault_password(tmp_path, password
 
 
 def test_deploy_reports_each_of_its_variables_that_refers_to_an_undefined_variable(tmp_path):
-    names = unused_variables.list_used_variables("deploy", MAPPED) - {"pc_hosts", "pc_own_variables"}
+    names = unused_variables.list_used_variables("deploy") - {"pc_hosts", "pc_own_variables"}
     run = run_cases(tmp_path, "deploy", {"all_of_them": Case(dict.fromkeys(names, MISSING))}, "--check")
     messages = [refusal["message"] for refusal in run.failures["all_of_them"]["refusals"]]
     assert len(names) > 40 and {message.split()[2] for message in messages} == names

@@ -119,19 +119,6 @@ def test_unknown_variable_error_names_the_file_and_line() -> None:
     assert refusal.reason == "variable_unknown" and mentions(refusal, "pc_imag", "/srv/cluster.yml:3:10")
 
 
-def test_playbook_scan_finds_the_pc_variables_and_tells_which_of_them_are_booleans() -> None:
-    text = (
-        'x: "{{ pc_image | default(pc_storage_class) }}"\nrobustmq.placement_center.pc_health:'
-        " {}\nnot_pc_this: 1"
-    )
-    flag = "{{ pc_canary | default('') | robustmq.placement_center.given(false) }}"
-    assert variable_checks.find_known_variables([text, flag]) == {
-        "pc_image": False,
-        "pc_storage_class": False,
-        "pc_canary": True,
-    }
-
-
 MAPPED = {
     "ansible_become": False,
     "ansible_connection": "local",
@@ -157,7 +144,9 @@ OVERRIDE_CASES: list[tuple[str, dict[str, t.Any], list[str]]] = [
 def test_extra_variable_or_fact_that_overrides_a_role_variable_is_rejected_with_the_pc_variable_to_use(
     variables: dict[str, t.Any], suggested_names: list[str]
 ) -> None:
-    errors = variable_checks.check_overridden_role_variables(variables, MAPPED)
+    errors = variable_checks.check_overridden_role_variables(
+        variables, {"backup_name": ["pc_name"], "backup_keep_last": ["pc_keep_last"]}
+    )
     assert all(mentions(refusal.hint, name) for refusal, name in zip(errors, suggested_names, strict=True))
 
 

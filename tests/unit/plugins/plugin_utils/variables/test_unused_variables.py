@@ -50,7 +50,7 @@ def test_each_playbook_uses_the_variables_that_the_manual_lists_for_it() -> None
     used = {
         (playbook, variable)
         for playbook in PLAYBOOKS
-        for variable in unused_variables.list_used_variables(playbook, MAPPED)
+        for variable in unused_variables.list_used_variables(playbook)
     }
     assert len(documented) > 300 and documented - used == set()
 
@@ -90,9 +90,9 @@ def test_an_upgrade_passes_metadata_and_scheduling_variables_to_the_members() ->
 def test_setting_a_variable_that_only_another_playbook_uses_causes_a_warning(
     playbook: str, unused: str, used: str
 ) -> None:
-    (warning,) = unused_variables.warn_about_unused_variables(playbook, [unused, used], MAPPED)
+    (warning,) = unused_variables.warn_about_unused_variables(playbook, [unused, used])
     assert unused in warning and used not in warning
-    assert unused_variables.warn_about_unused_variables(playbook, [used], MAPPED) == []
+    assert unused_variables.warn_about_unused_variables(playbook, [used]) == []
 
 
 def test_setting_a_variable_of_a_deploy_feature_that_is_switched_off_causes_a_warning() -> None:
