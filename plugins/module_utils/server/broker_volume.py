@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 BROKER_ID = 101  # the node that stores the managed broker's shards
+SECOND_OFFSET_GROUP = "offset_1"  # with this raft group, the agent cannot check the consumer offsets
 START_KEY = "placement-center-broker-start"  # the raft key with the token of the broker's latest start
 # While this raft key has the value HELD, a starting broker does not become Ready.
 HOLD_KEY, HELD = "placement-center-broker-hold", "held"

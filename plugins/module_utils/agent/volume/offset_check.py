@@ -14,6 +14,7 @@ import zlib
 from collections.abc import Iterator
 
 from ...server import consumer_offsets, mqtt_records
+from ...server.broker_volume import SECOND_OFFSET_GROUP
 from ...server.consumer_offsets import SHARE_PREFIX, Group
 from ...server.protocol import MalformedReply
 from ...server.shards import ByteReader, decode_protobuf_fields
@@ -31,7 +32,7 @@ WINDOW_BITS = 10  # neighbouring records are the most alike
 def move_offsets(duty: Duty, leaders: Leaders, ends: ShardEnds) -> None:
     """Move the offsets and log the result, or raise CallFailed. Repeating this is safe."""
     member = leaders.find(METADATA)
-    if "offset_1" in member.read_status():
+    if SECOND_OFFSET_GROUP in member.read_status():
         duty.log("the consumer offsets are not checked, because they are in several raft groups")
         return
     leader = leaders.find(OFFSET)

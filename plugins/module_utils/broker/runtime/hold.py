@@ -12,7 +12,7 @@ from ...base.aliases import Object
 from ...cluster.broker_names import CONTAINER
 from ...render.probes import list_agent_probes
 from ...server import calls
-from ...server.broker_volume import BROKER_ID, HELD, HOLD_KEY, START_KEY
+from ...server.broker_volume import BROKER_ID, HELD, HOLD_KEY, SECOND_OFFSET_GROUP, START_KEY
 from ...server.command import list_duties
 from ...server.duties import LOST_WRITES
 from ...server.mqtt_calls import MqttClient
@@ -26,7 +26,7 @@ def is_possible(mqtt: MqttClient, template: Object) -> bool:
     if LOST_WRITES not in list_duties(container) or "startupProbe" not in list_agent_probes(container):
         return False
     groups = calls.read_raft_status(mqtt.kube, mqtt.namespace, mqtt.pods[0], mqtt.profile)
-    if isinstance(groups, calls.FailedCall) or "offset_1" in groups:
+    if isinstance(groups, calls.FailedCall) or SECOND_OFFSET_GROUP in groups:
         return False
     return all(
         shard.replicas == (BROKER_ID,) and shard.updates_in_sync_replicas

@@ -159,7 +159,7 @@ def start(ctx: ModuleContext, members: Members, prepared: PreparedStart, is_in_p
                 raise
             running, files, failure = _undo(ctx, members, broker.name, fallback, error), fallback.files, error
     (last_working.save if failure else last_working.save_after_start)(ctx, running, files)
-    finish_start(ctx, members, broker.name, failure.reason if failure else "")
+    _finish_unheld_start(ctx, members, broker.name, failure.reason if failure else "")
     if failure:
         hint = "Correct the variables or the TLS Secret, and run the ``broker`` playbook again."
         raise Refused(
@@ -170,20 +170,20 @@ def start(ctx: ModuleContext, members: Members, prepared: PreparedStart, is_in_p
         )
 
 
-def start_held(ctx: ModuleContext, members: Members, broker: Broker) -> bool:
-    """Create a stopped broker's pod, which waits for ``hold.end``. Return False if that is not possible.
+def can_start_held(ctx: ModuleContext, members: Members, broker: Broker) -> bool:
+    """Return whether ``start_held`` works. A start with untried settings needs ``start``, which can undo them."""
+    return not _read_files_and_fallback(ctx, members, broker)[1] and hold.is_possible(
+        members.mqtt, pod.build_template(ctx, members, broker)
+    )
 
-    A start with untried settings needs ``start``, which can undo them.
-    """
-    template = pod.build_template(ctx, members, broker)
-    if _read_files_and_fallback(ctx, members, broker)[1] or not hold.is_possible(members.mqtt, template):
-        return False
+
+def start_held(ctx: ModuleContext, members: Members, broker: Broker) -> None:
+    """Create a stopped broker's pod, which waits for ``hold.end``."""
     _rewind(ctx, members, _prepare_restart(ctx, members, broker).rewinds)
     request_restart(ctx.kube, broker)  # so that the next run ends the hold if this one is killed
     hold.begin(members.mqtt)
-    pod.scale_up(ctx, broker, template)
+    pod.scale_up(ctx, broker, pod.build_template(ctx, members, broker))
     patch_statefulset(ctx.kube, broker, {OFFSETS_ANNOTATION: None}, {})
-    return True
 
 
 def start_without_clients(ctx: ModuleContext, members: Members, broker: Broker) -> Broker:
@@ -192,13 +192,15 @@ def start_without_clients(ctx: ModuleContext, members: Members, broker: Broker) 
     return pod.wait_until_ready(ctx, broker.name)
 
 
-def finish_start(ctx: ModuleContext, members: Members, name: str, failure_code: str = "") -> None:
-    """Wait for a broker that is already starting, give it the stored subscriptions, and store the receipt.
-
-    :param failure_code: why the broker has returned to its last working settings.
-    """
+def finish_start(ctx: ModuleContext, members: Members, name: str) -> None:
+    """Wait for a broker that is already starting, give it the stored subscriptions, and store the receipt."""
     if pod.require_broker(ctx, name).is_restart_due:
         hold.end(members.mqtt)
+    _finish_unheld_start(ctx, members, name)
+
+
+def _finish_unheld_start(ctx: ModuleContext, members: Members, name: str, failure_code: str = "") -> None:
+    """:param failure_code: why the broker has returned to its last working settings."""
     broker = pod.wait_until_ready(ctx, name)
     in_place.restore_update_strategy(ctx, broker)
     volume.record_use(ctx, name)

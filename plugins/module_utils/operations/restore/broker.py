@@ -135,9 +135,10 @@ class MqttService(Operation):
         if self._certificate.is_due:
             return
         members = read_members(ctx, must_be_healthy=False)
-        lines, warnings = self._restore_records(ctx, members)
-        broker = require_managed_broker(ctx)
-        if lifecycle.start_held(ctx, members, broker):
+        if lifecycle.can_start_held(ctx, members, require_managed_broker(ctx)):
+            lines, warnings = self._restore_records(ctx, members)
+            broker = require_managed_broker(ctx)
+            lifecycle.start_held(ctx, members, broker)
             ctx.log("starting the broker, which lets no client in until the members are verified")
             self._held = _HeldBroker(broker.name, members, lines, warnings)
 
