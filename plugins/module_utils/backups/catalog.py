@@ -99,7 +99,7 @@ def _select_newest_per_period(
 ) -> set[str]:
     id_by_period: dict[str, str] = {}
     for backup in newest_first:
-        id_by_period.setdefault(format_period(parse_timestamp(backup.created_at)), backup.id)
+        id_by_period.setdefault(format_period(parse_datetime(backup.created_at)), backup.id)
     newest_ids = list(id_by_period.values())
     return set(newest_ids[:period_count])
 
@@ -111,9 +111,9 @@ def format_backup_ids(backup_ids: Sequence[str]) -> str:
     return f"{text} and {unnamed_count} more" if unnamed_count > 0 else text
 
 
-def parse_timestamp(text: str) -> datetime:
+def parse_datetime(text: str) -> datetime:
     """Parse an RFC 3339 timestamp and return it in UTC."""
-    return datetime.fromisoformat(text.replace("Z", "+00:00")).astimezone(UTC)
+    return datetime.fromisoformat(text).astimezone(UTC)
 
 
 MIN_VERIFIED_LEVEL = 1  # a backup is valid once every file was read back from storage
@@ -179,7 +179,7 @@ def build_backup_row(
         "fence": manifest.fence,
         "bytes": manifest.total_bytes,
         "complete": manifest.restores_every_member,
-        "age_seconds": int(now - parse_timestamp(manifest.created).timestamp()),
+        "age_seconds": int(now - parse_datetime(manifest.created).timestamp()),
         "level": 3 if restore_tested_at else manifest.level,
     }
 
@@ -279,7 +279,7 @@ def check_backup_freshness(
         text = f"Cannot update the cluster without a backup from the last {max_backup_hours} h: {detail}."
         refusals.append(Refused("backup_too_old", text))
 
-    drill_ages = [now - parse_timestamp(row["proven"]).timestamp() for row in rows if row["proven"]]
+    drill_ages = [now - parse_datetime(row["proven"]).timestamp() for row in rows if row["proven"]]
     if max_drill_days and not any(age < max_drill_days * 86400 for age in drill_ages):
         detail = "no restore test is recorded"
         if drill_ages:

@@ -18,7 +18,7 @@ from ..copies import jobs, mover_output
 from ..copies.job_runner import JobRunner
 from ..records.manifest import Manifest
 from ..records.names import BackupRef
-from .catalog import format_backup_ids, parse_timestamp
+from .catalog import format_backup_ids, parse_datetime
 from .restic_tags import DATA_TAG, build_cluster_tag, find_backup_id, has_tag, select_manifests
 
 Snapshot = Object
@@ -191,7 +191,7 @@ def select_snapshots_to_forget(
 
 def _is_orphan_old_enough_to_delete(snapshot: Snapshot, now: str) -> bool:
     try:
-        age = parse_timestamp(now) - parse_timestamp(str(snapshot["time"]))
+        age = parse_datetime(now) - parse_datetime(str(snapshot["time"]))
     except (ValueError, OverflowError):
         return False  # keep a snapshot of unknown age
     return age.total_seconds() > MIN_ORPHAN_AGE_HOURS * 3600

@@ -9,6 +9,7 @@ from collections.abc import Sequence
 
 from ..base.aliases import Object
 from ..base.errors import Forbidden, end_sentence
+from ..base.timestamps import parse_timestamp
 from ..k8s.client import Kube
 from ..k8s.lookups import list_object_events, try_read_volume
 from ..k8s.pod_diagnosis import OOM_KILLED
@@ -143,7 +144,7 @@ def _find_lasting_mount_error(kube: Kube, pod: Object | None) -> str:
     view = views.parse_pod(pod, CONTAINER) if pod else None
     if not (pod and view and view.phase == "Pending" and view.node):
         return ""
-    if kube.now() - (views.parse_timestamp(view.created_at) or kube.now()) < ATTACH_TIMEOUT_SECONDS:
+    if kube.now() - (parse_timestamp(view.created_at) or kube.now()) < ATTACH_TIMEOUT_SECONDS:
         return ""
     messages = (
         each.get("message", "") for each in list_object_events(kube, pod["metadata"]["namespace"], view.uid)

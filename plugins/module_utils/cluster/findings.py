@@ -11,6 +11,7 @@ from collections.abc import Container, Iterable, Iterator
 from dataclasses import replace
 
 from ..base.errors import end_sentence
+from ..base.timestamps import parse_timestamp
 from ..k8s.event_messages import GENERIC_KUBELET_ERROR_PREFIX
 from ..k8s.pod_diagnosis import OOM_KILLED
 from ..server.profiles import PROFILES, Profile
@@ -19,7 +20,7 @@ from . import names, pvc_findings
 from .member_addresses import format_service_name
 from .members import check_unfinished_operations
 from .model import Event, Member, Observation, Pod, Reason, StatefulSetView
-from .views import RECENT_EVENT_SECONDS, parse_timestamp
+from .views import RECENT_EVENT_SECONDS
 
 
 def find_health_problems(

@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from ..base.aliases import Object
 from ..base.errors import Refused
+from ..base.timestamps import parse_timestamp
 from ..base.untrusted import try_parse_record
 from ..k8s.objects import get_annotations
 from ..records.state_annotations import StoppedMember
@@ -20,7 +21,6 @@ from .names import (
     OFFLINE_ANNOTATION,
     SCALING_ANNOTATION,
 )
-from .views import parse_timestamp
 
 CRASH_LOOP_RUN_SECONDS = 10.0  # includes the kubelet's delay in reporting the next crash
 

@@ -14,6 +14,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from ..base.errors import Forbidden, end_sentence
+from ..base.timestamps import parse_timestamp
 from ..base.untrusted import try_parse_record
 from ..records.annotations import PvcBinding, PvcBindings
 from ..records.formats import serialize_record
@@ -22,7 +23,7 @@ from . import names
 from .broker_names import BROKER_ID
 from .model import Pvc, Reason, VolumeUsage
 from .names import GUARD_FINALIZER, PVC_RECORD_ANNOTATION
-from .views import HOST_PATH_HAS_NO_STATS, parse_timestamp
+from .views import HOST_PATH_HAS_NO_STATS
 
 DEFAULT_MIN_FREE_PERCENT = 10
 NODE_STATS_FORBIDDEN = Reason(

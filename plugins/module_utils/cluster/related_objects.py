@@ -17,6 +17,7 @@ from functools import partial
 from ..base.aliases import Object
 from ..base.errors import PcError, call_or_return_failure
 from ..base.redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
+from ..base.timestamps import parse_timestamp
 from ..k8s.client import Kube
 from ..k8s.event_messages import get_event_timestamp
 from ..k8s.http.connections import MAX_POOL_CONNECTIONS
@@ -26,7 +27,6 @@ from . import scheduling
 from . import views as cluster_views
 from .member_addresses import parse_statefulset_addresses
 from .model import Node, Pod, Reason, VolumeUsage
-from .views import parse_timestamp
 
 T = t.TypeVar("T")
 

@@ -8,13 +8,13 @@ import typing as t
 from collections.abc import Collection, Iterable, Sequence
 
 from ..base.redact import sanitize_line
+from ..base.timestamps import parse_timestamp
 from ..server.content import RecordComparison
 from ..server.profiles import DEFAULT_SNAPSHOT_BEHAVIOR, PROFILES
 from ..server.versions import parse_image_tag
 from .content import has_purged_log
 from .model import Event, Health, Member, Observation, Pod, Reason, VolumeUsage
 from .raft import compute_lag, get_leader_status_by_group
-from .views import parse_timestamp
 from .warning_list import merge_by_code
 
 

@@ -12,10 +12,9 @@ import json
 import re
 import typing as t
 from collections.abc import Collection, Iterable, Mapping
-from datetime import datetime
 
 from ..base.aliases import Object
-from ..base.compat import UTC
+from ..base.timestamps import parse_timestamp
 from ..k8s import pod_diagnosis
 from ..k8s.api_server_peers import is_control_plane_node
 from ..k8s.event_messages import get_event_timestamp
@@ -81,15 +80,6 @@ def _as_dict_list(value: object) -> list[dict[str, t.Any]]:
 
 RECENT_EVENT_SECONDS = 600
 NODE_PRESSURE_CONDITIONS = ("DiskPressure", "MemoryPressure", "PIDPressure")
-
-
-def parse_timestamp(text: str) -> float | None:
-    """Return an RFC 3339 UTC timestamp as Unix seconds, or None if it is invalid. Fractions are dropped."""
-    try:
-        moment = datetime.fromisoformat(re.sub(r"\.\d+|Z$", "", text or ""))
-    except ValueError:
-        return None
-    return moment.replace(tzinfo=UTC).timestamp()
 
 
 def list_desired_ordinals(sts: StatefulSetView | None) -> range:

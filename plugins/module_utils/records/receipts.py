@@ -11,9 +11,7 @@ from __future__ import annotations
 import itertools
 import typing as t
 from dataclasses import dataclass, field
-from datetime import datetime
 
-from ..base.compat import UTC
 from ..base.redact import sanitize_line
 from ..base.untrusted import Key, between, try_parse_record
 
@@ -43,15 +41,6 @@ Number: t.TypeAlias = t.Annotated[float, between(-MAX_NUMBER, MAX_NUMBER)]
 Integer: t.TypeAlias = t.Annotated[int, between(-MAX_NUMBER, MAX_NUMBER)]
 Items: t.TypeAlias = t.Annotated[tuple[T, ...], _keep_first_items]
 Entries: t.TypeAlias = t.Annotated[dict[Text, T], _keep_first_entries]
-
-
-def parse_timestamp(text: str) -> float | None:
-    """Return an ISO 8601 timestamp as a Unix time, or None if it is invalid. The default zone is UTC."""
-    try:
-        timestamp = datetime.fromisoformat(text)
-        return timestamp.replace(tzinfo=timestamp.tzinfo or UTC).timestamp()
-    except (ValueError, OverflowError):
-        return None
 
 
 @dataclass(frozen=True)

@@ -8,8 +8,8 @@ The stop is recorded on the broker's StatefulSet, because another operation or r
 from __future__ import annotations
 
 from ...base.aliases import Object
+from ...base.timestamps import parse_timestamp
 from ...base.untrusted import try_parse_record
-from ...cluster import views
 from ...cluster.broker_names import CONTAINER, STOPPED_ANNOTATION, get_pod_name
 from ...cluster.managed_broker import Broker
 from ...engine import receipts_and_events
@@ -98,5 +98,5 @@ def _read_stop(broker: Broker) -> BrokerStop | None:
 
 
 def _read_last_readiness_change(broker: Broker) -> float | None:
-    at = views.parse_timestamp(get_condition(broker.pod or {}, "Ready").get("lastTransitionTime", ""))
+    at = parse_timestamp(get_condition(broker.pod or {}, "Ready").get("lastTransitionTime", ""))
     return at and at + 0.5  # Kubernetes drops the fraction of a second

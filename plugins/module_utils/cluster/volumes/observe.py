@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 
 from ...base.aliases import Object
 from ...base.errors import call_or_return_failure
+from ...base.timestamps import parse_timestamp
 from ...k8s.client import Kube
 from ...k8s.event_messages import find_relevant_event, format_relevant_event, get_event_timestamp
 from ...k8s.http.connections import MAX_POOL_CONNECTIONS
@@ -26,7 +27,6 @@ from ..views import (
     find_pvc_usage,
     get_pvc_modes,
     parse_pvc,
-    parse_timestamp,
     parse_volume_stats,
 )
 from .model import (

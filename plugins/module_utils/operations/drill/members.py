@@ -12,7 +12,14 @@ from ...backups.gaps import format_member_list
 from ...base.aliases import Object
 from ...base.errors import Forbidden, InvalidObject, PcError, Refused, retry_on_conflict
 from ...base.timing import STUCK_TIMEOUT_SECONDS
-from ...base.wait import StuckDetector, Waiter, describe_wait, describe_wait_by_reasons
+from ...base.wait import (
+    Clock,
+    StuckDetector,
+    Waiter,
+    describe_wait,
+    describe_wait_by_reasons,
+    wait_until_stable,
+)
 from ...cluster import evaluation
 from ...cluster.blocked_proxy import find_blocked_proxy_code
 from ...cluster.broker_names import BROKER_ID
@@ -275,38 +282,37 @@ class RestoreTester:
         :raises Refused: the timeout expired, or a member is missing records of the backup.
         """
         observer = Observer(self.kube, self.scratch_namespace, self.journal.name, self.profile, measure=False)
-        passing_since = 0.0
-        last_logged_code = ""
         is_blocked = StuckDetector[Sequence[Reason]](STUCK_TIMEOUT_SECONDS, find_blocked_proxy_code)
-        for _attempt in self.waiter.poll(POLL_INTERVAL_SECONDS):
-            check_started_at = time.monotonic()
+        unstable = Reason("not_stable", "The test cluster has not stayed healthy long enough.")
+
+        def observe() -> tuple[Reason, ...]:
+            started_at = time.monotonic()
             failures = self.waiter.retry(lambda: self._find_verification_failures(observer))
             describe_wait_by_reasons(failures, self.scratch_namespace)
-            if failures or time.monotonic() - check_started_at > MAX_COUNTED_GAP_SECONDS:
-                passing_since = 0.0
-            elif not passing_since:
-                passing_since = time.monotonic()
-
-            if passing_since and time.monotonic() - passing_since >= self.stable_seconds:
-                self.log("every test member is healthy and matches the backup manifest")
-                return
-            if failures and failures[0].code != last_logged_code:
-                last_logged_code = failures[0].code
-                self.log(f"waiting: {last_logged_code}: {failures[0].message}")
-            if is_blocked(failures, time.monotonic()):  # this says nothing about the backup
-                raise Refused(
-                    failures[0].code, f"Cannot check the test cluster's members. {failures[0].message}"
-                )
-            if last_logged_code == verify.CONTENT_LOST_CODE:
-                break
-
-        cause = (
-            failures[0]
-            if failures
-            else Reason(
-                "not_stable", "The timeout expired before the test cluster had stayed healthy long enough."
+            return failures or (
+                (unstable,) if time.monotonic() - started_at > MAX_COUNTED_GAP_SECONDS else ()
             )
+
+        def is_hopeless(failures: tuple[Reason, ...], elapsed_seconds: float) -> bool:
+            if is_blocked(failures, elapsed_seconds):  # this says nothing about the backup
+                text = f"Cannot check the test cluster's members. {failures[0].message}"
+                raise Refused(failures[0].code, text)
+            return failures[0].code == verify.CONTENT_LOST_CODE
+
+        self.log("waiting for the test members to start")
+        clock = Clock(pause=lambda _seconds: self.waiter.sleep(POLL_INTERVAL_SECONDS))
+        outcome = wait_until_stable(
+            observe,
+            lambda failures: not failures,
+            self.stable_seconds,
+            self.waiter.timeout_seconds,
+            clock,
+            is_hopeless,
         )
+        if outcome.is_stable:
+            self.log("every test member is healthy and matches the backup manifest")
+            return
+        cause = (*outcome.last_observation, unstable)[0]
         message = (
             f"Backup {self.journal.backup} did not produce a healthy test cluster: {cause.code}:"
             f" {cause.message}"

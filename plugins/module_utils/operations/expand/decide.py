@@ -83,11 +83,11 @@ class RecreateStatefulSet:
 
 
 @dataclass(frozen=True)
-class Done:
+class Expanded:
     """The final action: every PVC, its file system and the volumeClaimTemplate have the new size."""
 
 
-Action: t.TypeAlias = RequestResize | RecreateStatefulSet | Wait | Hold | Done
+Action: t.TypeAlias = RequestResize | RecreateStatefulSet | Wait | Hold | Expanded
 
 
 def decide(state: ExpandState, options: ExpandOptions) -> Action:
@@ -119,7 +119,7 @@ def _choose_next_action(state: ExpandState, options: ExpandOptions) -> Action:
             pvcs_to_resize.append(pvc)
     is_template_outdated = parse_quantity(template.size) != parse_quantity(options.size)
     if not (pvcs_to_resize or is_template_outdated or state.history.has_written):
-        return Done()
+        return Expanded()
 
     blockers = find_expansion_blockers(state)
     if blockers:
@@ -132,7 +132,7 @@ def _choose_next_action(state: ExpandState, options: ExpandOptions) -> Action:
 
     if pvcs_to_resize:
         return RequestResize(pvcs_to_resize[0])
-    return RecreateStatefulSet() if is_template_outdated else Done()
+    return RecreateStatefulSet() if is_template_outdated else Expanded()
 
 
 def find_data_pvc_template(storage: StorageObservation) -> PvcTemplate | None:

@@ -36,7 +36,7 @@ from . import act, plan
 from .broker_volume import grow_broker_volume, plan_broker_growth
 from .decide import (
     Action,
-    Done,
+    Expanded,
     ExpandHistory,
     ExpandOptions,
     ExpandState,
@@ -124,7 +124,7 @@ class VolumeExpansion(LoopOperation[ExpandState]):
     name = "expand"
     title = "the volume expansion"
     options: ExpandOptions
-    final_action_types = (Done,)
+    final_action_types = (Expanded,)
     receipt_keys = ("plan", "claims", "template")
     final_keys = ("claims",)
 

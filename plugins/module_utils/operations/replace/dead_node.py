@@ -63,7 +63,7 @@ class EvictPod:
 
 
 @dataclass(frozen=True)
-class Done:
+class LeftNode:
     """The final action: the member has left the node.
 
     With ``kept_volume``, the member is serving from its own volume on another node. Otherwise the member
@@ -177,7 +177,7 @@ def build_plan(state: DeadNodeState, options: DeadNodeOptions, pod_name: str) ->
 
 def decide_next_evacuation_action(
     state: DeadNodeState, options: DeadNodeOptions
-) -> TaintNode | EvictPod | Done | Wait | Hold:
+) -> TaintNode | EvictPod | LeftNode | Wait | Hold:
     """Return the next action that moves the member off the powered-off node."""
     if reason := _check_node_is_off(state, options):
         return Hold.from_reasons(reason)
@@ -196,7 +196,7 @@ def decide_next_evacuation_action(
 
     record = names.read_unfinished_replacement(state.observation.annotations)
     if options.discard_volume or (record and record.ordinal == member.ordinal):
-        return Done(kept_volume=False)
+        return LeftNode(kept_volume=False)
     return (
         _choose_action_for_rescheduled_member(member, state, options)
         if can_keep_volume(state, options)
@@ -215,7 +215,7 @@ def _choose_action_to_remove_old_pod(
 
 def _choose_action_for_unreachable_volume(
     member: Member, state: DeadNodeState, options: DeadNodeOptions
-) -> Done | Wait | Hold:
+) -> LeftNode | Wait | Hold:
     """Return the next action when no other node can mount the member's volume.
 
     The run waits briefly for an autoscaler to add such a node, and then decides on a new volume. It keeps
@@ -224,7 +224,7 @@ def _choose_action_for_unreachable_volume(
     if state.stability.stall.stalled_seconds >= REQUIRED_SILENCE_SECONDS and (
         member.pod is None or member.pod.problem_code
     ):
-        return Done(kept_volume=False)
+        return LeftNode(kept_volume=False)
     message = (
         f"No other node can mount the volume of member {member.ordinal}, but an autoscaler may still add"
         " such a node."
@@ -238,7 +238,7 @@ def _choose_action_for_unreachable_volume(
 
 def _choose_action_for_rescheduled_member(
     member: Member, state: DeadNodeState, options: DeadNodeOptions
-) -> Done | Wait | Hold:
+) -> LeftNode | Wait | Hold:
     """Return the next action while the member starts on another node with its own volume.
 
     After a long downtime the member may be permanently missing records. It then needs a new volume after all.
@@ -248,7 +248,7 @@ def _choose_action_for_rescheduled_member(
         member.ordinal not in state.stability.lagging_ordinals
         and content.has_all_records(member, state.observation) is False
     ):
-        return Done(kept_volume=False)
+        return LeftNode(kept_volume=False)
     if options.ordinal not in state.stability.healthy_seconds_by_ordinal:
         lag_reason = Reason(
             "not_caught_up",
@@ -264,7 +264,7 @@ def _choose_action_for_rescheduled_member(
         return model.decide_wait_until_stable(
             state.stability.stall, options.step_timeout, healthy_seconds, options.stable_seconds
         )
-    return Done(kept_volume=True)
+    return LeftNode(kept_volume=True)
 
 
 def list_reached_milestones(state: DeadNodeState, options: DeadNodeOptions) -> Iterator[model.ProgressFact]:

@@ -23,7 +23,7 @@ from ...engine.operation import Plan
 from ...engine.receipt import Receipt
 from ...k8s.client import require_statefulset
 from . import dead_node
-from .dead_node import DeadNodeOptions, DeadNodeState, Done, EvictPod, TaintNode
+from .dead_node import DeadNodeOptions, DeadNodeState, EvictPod, LeftNode, TaintNode
 
 RECEIPT_NAME = "node_off"
 
@@ -35,7 +35,7 @@ class NodeEvacuation(LoopOperation[DeadNodeState]):
     title = "the replacement"
     blocks_evictions = True
     options: DeadNodeOptions
-    final_action_types = (Done,)
+    final_action_types = (LeftNode,)
     receipt_keys = ("member", "plan", "kept", "groups")
     needs_new_volume = False  # the caller must replace the member's volume next
 
@@ -85,7 +85,7 @@ class NodeEvacuation(LoopOperation[DeadNodeState]):
 
         # Without steps, the member may still be starting on its new node.
         action = dead_node.decide_next_evacuation_action(state, replace(options, stable_seconds=0))
-        if steps or self.ctx.check_mode or not isinstance(action, Done):
+        if steps or self.ctx.check_mode or not isinstance(action, LeftNode):
             return Plan(bool(steps) or not self.ctx.check_mode, preview, state.observation.evictions_blocked)
         self.needs_new_volume = not action.kept_volume
         idle = {"summary": self._format_summary(), "concerns": [self._taint_reminder]}

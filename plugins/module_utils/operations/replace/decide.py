@@ -41,11 +41,11 @@ from ...records.state_annotations import (
 from . import message_shards, seed
 from .model import (
     Action,
-    Done,
     JoinRaftGroups,
     LeaveRaftGroups,
     LiftFence,
     RemoveFinalizer,
+    Replaced,
     ReplaceOptions,
     ReplaceState,
     RunHistory,
@@ -69,7 +69,7 @@ def decide_next_replacement_action(state: ReplaceState, options: ReplaceOptions)
     write.
     """
     action = _choose_action_ignoring_stall(state, options)
-    if isinstance(action, (Done, Hold, Wait)):
+    if isinstance(action, (Replaced, Hold, Wait)):
         return action
     return model.check_for_stall(state.stall, options.step_timeout + options.stable_seconds) or action
 
@@ -186,10 +186,10 @@ def _start_or_finish_replacement(
     state: ReplaceState, options: ReplaceOptions, membership: RaftMembership, record: ReplacementRecord | None
 ) -> Action:
     if state.history.has_written and (record is not None or membership.is_serving):
-        return Done(was_cancelled=record is None)
+        return Replaced(was_cancelled=record is None)
 
     if is_already_replaced(membership, record) and not options.discard_volume:
-        return Done()
+        return Replaced()
     blockers = list_reasons_replacement_cannot_start(state, options, membership)
     if blockers:
         return Hold(blockers)

@@ -181,7 +181,7 @@ class JoinRaftGroups:
 
 
 @dataclass(frozen=True)
-class Done:
+class Replaced:
     """The final action: the member is serving from a new volume.
 
     With ``was_cancelled``, the member is serving from its original volume, which was never released.
@@ -206,5 +206,5 @@ Action: t.TypeAlias = (
     | PermitAction
     | Wait
     | Hold
-    | Done
+    | Replaced
 )

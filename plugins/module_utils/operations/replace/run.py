@@ -37,7 +37,7 @@ from ...server import calls
 from ..destroy import cluster_objects
 from . import checks, dead_node, dead_node_run, decide, message_shards, seed
 from .act import ReplacementExecutor, find_message_loss
-from .model import Action, Done, ReplaceOptions, ReplaceState, RunHistory
+from .model import Action, Replaced, ReplaceOptions, ReplaceState, RunHistory
 from .progress import LoggedProgress, build_progress_lines, summarize_raft_groups
 
 
@@ -82,7 +82,7 @@ class VolumeReplacement(LoopOperation[ReplaceState]):
     title = "the replacement"
     blocks_evictions = True
     options: ReplaceOptions  # each observation sets whether a volume is copied
-    final_action_types = (Done,)
+    final_action_types = (Replaced,)
     poll_interval_seconds = 0.5
     receipt_keys = ("member", "plan", "kept", "groups")
     final_keys = ("kept", "groups")

@@ -8,6 +8,7 @@ import typing as t
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from ...base.timestamps import parse_timestamp
 from ...base.untrusted import read_record
 from ...records.receipts import (
     BrokerSummary,
@@ -20,7 +21,6 @@ from ...records.receipts import (
     StoredStep,
     Text,
     WriteProbeSummary,
-    parse_timestamp,
 )
 from ...server.versions import parse_image_tag
 from .phases import (

@@ -9,7 +9,7 @@ import typing as t
 from dataclasses import replace
 
 from ...backups import manifests
-from ...backups.catalog import parse_timestamp
+from ...backups.catalog import parse_datetime
 from ...base.aliases import Object
 from ...base.errors import InvalidObject, PcError, Refused, end_sentence
 from ...base.spelling.durations import format_seconds
@@ -187,7 +187,7 @@ class MqttService(Operation):
         lines, warnings = restore_certificate(ctx, members, self._manifest, self._certificate)
         broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
         is_unfinished = broker is None or broker.is_restart_due or not self._is_repeated
-        backup_time = parse_timestamp(self._manifest.created).timestamp() if is_unfinished else None
+        backup_time = parse_datetime(self._manifest.created).timestamp() if is_unfinished else None
         lines += user_store.read_user_store(members, backup_time).correct(ctx)
         try:
             lines += _restore_login(ctx, members)

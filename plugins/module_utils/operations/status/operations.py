@@ -8,10 +8,10 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 
 from ...base.aliases import Object
+from ...base.timestamps import parse_timestamp
 from ...base.untrusted import try_parse_record
 from ...cluster import names
 from ...cluster.model import Health, Observation
-from ...cluster.views import parse_timestamp
 from ...engine import lease_rules
 from ...k8s.objects import get_annotations
 from ...records.annotations import LastRun

@@ -12,10 +12,10 @@ from ...backups.catalog import warn_about_unused_repository
 from ...backups.local_snapshots import warn_about_snapshots_on_nodes
 from ...backups.manifests import StoredBackup
 from ...base.aliases import Object
+from ...base.timestamps import parse_timestamp
 from ...cluster.model import Health, Observation, Reason
 from ...cluster.raft import get_leader_status_by_group
 from ...cluster.report import format_duration_in_one_unit
-from ...cluster.views import parse_timestamp
 from ...records.signed_manifest import SigningKeys
 
 HOUR, DAY = 3600, 86400

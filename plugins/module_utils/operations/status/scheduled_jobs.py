@@ -11,10 +11,10 @@ from collections.abc import Sequence
 from ...base.aliases import Object
 from ...base.errors import PcError, end_sentence
 from ...base.redact import format_safe_excerpt
+from ...base.timestamps import parse_timestamp
 from ...base.version import COLLECTION_VERSION
 from ...cluster import schedule_names
 from ...cluster.model import Reason
-from ...cluster.views import parse_timestamp
 from ...k8s.client import Kube
 from ...k8s.objects import get_container_status, get_owner_uids, get_true_condition_types
 from ...k8s.pod_diagnosis import describe_abnormal_termination, diagnose_pod

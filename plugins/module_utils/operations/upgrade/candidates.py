@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ...base.reasons import get_rule
+from ...base.timestamps import parse_timestamp
 from ...cluster.members import (
     can_controller_update_member,
     can_update_in_any_order,
@@ -22,7 +23,6 @@ from ...cluster.members import (
 from ...cluster.model import Health, Member, Observation, StatefulSetView
 from ...cluster.pvc_findings import needs_remount_to_resize
 from ...cluster.raft import get_leader_status_by_group, is_following_leader
-from ...cluster.views import parse_timestamp
 from ...engine.model import Stability
 from ...server.metrics import has_quorum
 

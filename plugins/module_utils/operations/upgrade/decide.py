@@ -155,14 +155,14 @@ class ReachedTarget:
 
 
 @dataclass(frozen=True)
-class Done:
+class Updated:
     """The end of a full update: all members are updated, healthy and stable, and the strategy is restored."""
 
 
 Restart: t.TypeAlias = ReplacePod | SwitchImage
 Advance: t.TypeAlias = KeepVolumesMounted | Restart | LowerPartition | RestoreStrategy
 Write: t.TypeAlias = Advance | RaisePartition
-Action: t.TypeAlias = Write | Wait | Hold | ReachedTarget | Done
+Action: t.TypeAlias = Write | Wait | Hold | ReachedTarget | Updated
 # The values of ``next_action`` in a module's result. They are public, so they do not follow the class names.
 NEXT_ACTION_NAMES: Mapping[type, str] = {
     KeepVolumesMounted: "move",
@@ -174,7 +174,7 @@ NEXT_ACTION_NAMES: Mapping[type, str] = {
     Wait: "wait",
     Hold: "hold",
     ReachedTarget: "enough",
-    Done: "done",
+    Updated: "done",
 }
 
 
@@ -381,11 +381,11 @@ def _choose_action_between_restarts(
     return _check_next_restart_allowed(state, sts) or _replace_pod_if_safe(state, options, sts, next_member)
 
 
-def _choose_final_action(options: UpgradeOptions, sts: StatefulSetView) -> Done | RestoreStrategy:
+def _choose_final_action(options: UpgradeOptions, sts: StatefulSetView) -> Updated | RestoreStrategy:
     if options.rest_partition is None or (
         sts.strategy == "RollingUpdate" and sts.partition == options.rest_partition
     ):
-        return Done()
+        return Updated()
     return RestoreStrategy(options.rest_partition)
 
 

@@ -25,7 +25,7 @@ from ...engine.receipt import (
     collect_raft_group_statuses,
 )
 from ...server.versions import parse_image_tag
-from .decide import Action, Done, ReachedTarget, Restart, RestoreStrategy, SwitchImage
+from .decide import Action, ReachedTarget, Restart, RestoreStrategy, SwitchImage, Updated
 
 
 @dataclass(frozen=True)
@@ -171,6 +171,6 @@ def _record_restart_milestones(
         step = step.record_phase_reached("caught_up", observation.timestamp)
 
     starts_next_member = isinstance(action, Restart) and action.ordinal != step.ordinal
-    if starts_next_member or isinstance(action, (Done, ReachedTarget, RestoreStrategy)):
+    if starts_next_member or isinstance(action, (Updated, ReachedTarget, RestoreStrategy)):
         step = step.record_phase_reached("stable", observation.timestamp)
     return replace(step, after=_capture_member_state(member, observation, health))

@@ -11,9 +11,9 @@ import typing as t
 from collections.abc import Container
 
 from ...base.errors import Refused
+from ...base.timestamps import parse_timestamp
 from ...cluster.model import Observation, Pod
 from ...cluster.names import RESTARTING_ANNOTATION
-from ...cluster.views import parse_timestamp
 
 # A resumed restart skips the members that the interrupted run restarted within this time.
 RESUME_WINDOW_SECONDS = 3600.0

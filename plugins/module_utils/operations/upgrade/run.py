@@ -36,12 +36,12 @@ from .decide import (
     NEXT_ACTION_NAMES,
     Action,
     Advance,
-    Done,
     KeepVolumesMounted,
     ReachedTarget,
     ReplacePod,
     Restart,
     SwitchImage,
+    Updated,
     UpgradeOptions,
     UpgradeState,
     Write,
@@ -138,7 +138,7 @@ class RollingUpdate(LoopOperation[UpgradeState]):
 
     blocks_evictions = True
     options: UpgradeOptions
-    final_action_types = (Done, ReachedTarget)
+    final_action_types = (Updated, ReachedTarget)
     state_annotation: str  # the value of the StatefulSet's state annotation while the operation runs
     restart_plan = RestartPlan()  # the pods to restart even though they already run the newest revision
     initial_stability = Stability()  # what earlier observations have shown, so that the loop need not wait

@@ -73,14 +73,16 @@ class FinishBootstrap(t.NamedTuple):
     """Action: end the bootstrap by removing its temporary split-brain guard and StatefulSet annotation."""
 
 
-class Wait(t.NamedTuple):
+class AwaitMembers(t.NamedTuple):
     """Action: observe the cluster again. ``blocked`` means that waiting will not help."""
 
     reason: Reason
     blocked: bool = False
 
 
-Action: t.TypeAlias = Scale | RestartEmpty | FinishJoin | FinishBootstrap | Wait | empty_start.PermitAction
+Action: t.TypeAlias = (
+    Scale | RestartEmpty | FinishJoin | FinishBootstrap | AwaitMembers | empty_start.PermitAction
+)
 
 
 def decide_next_action(
@@ -92,7 +94,7 @@ def decide_next_action(
     """
     sts, started = observation.sts, observation.members
     if sts is None or not sts.generation_observed:
-        return Wait(
+        return AwaitMembers(
             Reason("set_not_observed", "The StatefulSet controller has not processed the latest change yet.")
         )
     if not started:
@@ -122,10 +124,10 @@ def _decide_next_join(observation: Observation, health: Health, target: int) -> 
             " deadlocked. The leader needs that member running to complete the join. But the member exits at"
             " every start, because the leader rejects its new join request."
         )
-        return Wait(Reason("join_blocked", text, newest.ordinal), blocked=True)
+        return AwaitMembers(Reason("join_blocked", text, newest.ordinal), blocked=True)
 
     if problem := _find_first_health_problem(observation, health):
-        return _find_unfinished_join(observation, health, problem) or Wait(problem)
+        return _find_unfinished_join(observation, health, problem) or AwaitMembers(problem)
     if len(started) >= target:
         return FinishBootstrap()
 
@@ -135,7 +137,7 @@ def _decide_next_join(observation: Observation, health: Health, target: int) -> 
             "Cannot add the next member: the raft groups have different leaders, and RobustMQ adds a member"
             " only while one member leads all groups."
         )
-        return Wait(Reason("join_blocked", text), blocked=True)
+        return AwaitMembers(Reason("join_blocked", text), blocked=True)
     return Scale(len(started) + 1)
 
 

@@ -32,7 +32,7 @@ from ....render.settings import ClusterSpec
 from ....server import calls, protocol
 from ....server.profiles import Profile
 from . import bootstrap
-from .bootstrap import Action, FinishBootstrap, FinishJoin, RestartEmpty, Scale, Wait
+from .bootstrap import Action, AwaitMembers, FinishBootstrap, FinishJoin, RestartEmpty, Scale
 
 BOOTSTRAP_SPEC: dict[str, t.Any] = {
     "wait_timeout": {"type": "int", "default": STEP_TIMEOUT_SECONDS},
@@ -207,7 +207,7 @@ class Bootstrap(LoopOperation[BootstrapState]):
         is_late = state.is_stuck or state.elapsed_seconds >= self.options.step_timeout
         if is_late and not isinstance(step, FinishBootstrap):
             return Hold.from_reasons(_find_reason_for_delay(state))
-        if isinstance(step, Wait) or (isinstance(step, FinishJoin) and not state.is_join_stalled):
+        if isinstance(step, AwaitMembers) or (isinstance(step, FinishJoin) and not state.is_join_stalled):
             return model.Wait((step.reason,))
         return step
 
@@ -223,7 +223,7 @@ class Bootstrap(LoopOperation[BootstrapState]):
         elif isinstance(action, PermitAction):
             change_permit(self.ctx.kube, self.ctx.namespace, action)
         elif isinstance(action, RestartEmpty):
-            self._states_before_restarts.append(state._replace(step=Wait(state.health.reasons[0])))
+            self._states_before_restarts.append(state._replace(step=AwaitMembers(state.health.reasons[0])))
             self._restart_on_new_volume(action)
         elif isinstance(action, FinishJoin):
             self._finish_interrupted_join(action)
@@ -289,7 +289,7 @@ class Bootstrap(LoopOperation[BootstrapState]):
 
 def _get_stuck_reason_code(state: BootstrapState) -> str:
     """Return the reason code of a problem that rarely resolves by itself; empty if there is none."""
-    if isinstance(state.step, Wait) and state.step.blocked:
+    if isinstance(state.step, AwaitMembers) and state.step.blocked:
         return state.step.reason.code
     if isinstance(state.step, (PermitAction, RestartEmpty)):
         return ""
@@ -304,7 +304,7 @@ def _get_reason_code_if_join_unfinished(state: BootstrapState) -> str:
 def _find_reason_for_delay(state: BootstrapState) -> Reason:
     """Return the problem that keeps the bootstrap from finishing."""
     wait_reason = Reason("bootstrap_unfinished", "Not all members have started.")
-    if isinstance(state.step, (Wait, FinishJoin)):
+    if isinstance(state.step, (AwaitMembers, FinishJoin)):
         wait_reason = state.step.reason
     stuck_code = _get_stuck_reason_code(state)
     return next((reason for reason in state.health.reasons if reason.code == stuck_code), wait_reason)

@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from ....base.aliases import Object
+from ....base.timestamps import parse_timestamp
 from ....cluster import names
-from ....cluster.views import parse_timestamp
 from ....cluster.volumes import data_annotations
 from ....k8s import pod_diagnosis
 from ....k8s.objects import get_container_status

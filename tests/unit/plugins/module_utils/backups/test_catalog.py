@@ -8,7 +8,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backups import catalog
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backups.catalog import parse_timestamp
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backups.catalog import parse_datetime
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backups.manifests import StoredBackup
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest_schemas import SCHEMA
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.signed_manifest import (
@@ -25,7 +25,7 @@ from tests.support.manifests import store_fields
 Object = dict[str, t.Any]
 KEY, OTHER_KEY = (b"sixteen bytes...",), (b"another sixteen.",)
 ID, CREATED = "20261125-070501-4f3a", "2026-11-25T07:05:01Z"
-NOW = parse_timestamp("2026-11-25T08:05:01Z").timestamp()
+NOW = parse_datetime("2026-11-25T08:05:01Z").timestamp()
 HOUR, DAY = 3600, 86400
 MANIFEST: Object = {
     "schema": 1,

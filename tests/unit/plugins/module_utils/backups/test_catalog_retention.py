@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backups.catalog import (
     RetentionCandidate,
     RetentionPolicy,
-    parse_timestamp,
+    parse_datetime,
     select_expired_backup_ids,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backups.restic_retention import (
@@ -169,8 +169,8 @@ def test_retention_keeps_no_more_verified_backups_than_the_policy_allows(
 @pytest.mark.parametrize(
     "text", ["2026-11-25T07:05:01Z", "2026-11-25T08:05:01+01:00", "2026-11-25T02:05:01-05:00"]
 )
-def test_parse_timestamp_converts_every_time_zone_to_utc(text: str) -> None:
-    assert parse_timestamp(text).isoformat() == "2026-11-25T07:05:01+00:00"
+def test_parse_datetime_converts_every_time_zone_to_utc(text: str) -> None:
+    assert parse_datetime(text).isoformat() == "2026-11-25T07:05:01+00:00"
 
 
 # Retention in a restic repository

@@ -46,7 +46,7 @@ def store(manifest):
 
 @pytest.mark.parametrize("keys", [KEYS, None], ids=["with the key", "without a key"])
 def test_backup_satisfies_no_age_limit(keys):
-    now = catalog.parse_timestamp(DIFFERED.created).timestamp()
+    now = catalog.parse_datetime(DIFFERED.created).timestamp()
     row = catalog.build_backup_row(store(DIFFERED), keys, now)
     assert row["reason"] == ("members_differed" if keys else "signature_unknown")
     assert [each.reason for each in catalog.check_backup_freshness([row], 24, 0, now)] == ["backup_too_old"]

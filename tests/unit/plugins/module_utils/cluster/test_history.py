@@ -7,7 +7,8 @@ from __future__ import annotations
 import copy
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import history, names, views
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.timestamps import parse_timestamp
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import history, names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import profiles
 
 from tests.support.messages import mentions
@@ -16,7 +17,7 @@ from ..contract import CONTRACT_SET, Object
 
 PROFILE = profiles.PROFILES["contract"]
 CREATED_AT = "2026-01-01T00:00:00Z"
-NOW = (views.parse_timestamp(CREATED_AT) or 0) + 300
+NOW = (parse_timestamp(CREATED_AT) or 0) + 300
 TEMPLATE: Object = CONTRACT_SET["spec"]["template"]
 
 

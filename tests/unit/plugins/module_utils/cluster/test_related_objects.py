@@ -12,12 +12,12 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Forbidden
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.timestamps import parse_timestamp
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.related_objects import (
     CrashLogCache,
     add_autoscaler_status,
     add_crash_log,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.views import parse_timestamp
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 
 from .test_evaluation import build_running_pod

@@ -7,6 +7,7 @@ from __future__ import annotations
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.timestamps import parse_timestamp
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import views
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.event_messages import (
     find_pod_creation_error,
@@ -332,7 +333,7 @@ def test_pod_creation_error_is_reported_only_if_the_latest_create_event_failed(
 
 
 def test_only_recent_events_about_member_pods_are_kept_oldest_first() -> None:
-    now = views.parse_timestamp("2026-01-01T01:00:00Z")
+    now = parse_timestamp("2026-01-01T01:00:00Z")
     assert now is not None
     events = [
         build_event("Late", "2026-01-01T00:59:00Z"),

@@ -29,7 +29,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.m
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.expand.decide import (
     Action,
-    Done,
+    Expanded,
     ExpandHistory,
     ExpandOptions,
     ExpandState,
@@ -244,13 +244,13 @@ DECISION_CASES: list[tuple[str, ExpandState, type, str]] = [
         "not_stable",
     ),
     ("the template comes last", build_expand_state(ALL_RESIZED), RecreateStatefulSet, ""),
-    ("all is done", build_expand_state(replace(ALL_RESIZED, sts=RESIZED_STATEFULSET)), Done, ""),
+    ("all is done", build_expand_state(replace(ALL_RESIZED, sts=RESIZED_STATEFULSET)), Expanded, ""),
     (
         "done without a write, so health is not required",
         build_expand_state(
             replace(ALL_RESIZED, sts=RESIZED_STATEFULSET), health=build_unhealthy(Reason("no_leader", "none"))
         ),
-        Done,
+        Expanded,
         "",
     ),
     (
@@ -494,7 +494,7 @@ def test_expansion_resizes_one_pvc_at_a_time_and_the_pvc_template_last_in_any_or
             storage = replace(
                 storage, pvcs={**storage.pvcs, action.pvc.name: replace(action.pvc, requested_size="2Gi")}
             )
-        if isinstance(action, (RecreateStatefulSet, Done)):
+        if isinstance(action, (RecreateStatefulSet, Expanded)):
             assert all(_get_filesystem_bytes(c) == 2 * GIB for c in list_pvcs_in_resize_order(storage))
         if isinstance(action, RecreateStatefulSet):
             assert health.healthy
@@ -530,7 +530,7 @@ def test_expansion_without_progress_stops_after_a_limited_number_of_writes(scena
         ExpandHistory(),
         False,
         0,
-        t.cast(Action, Done()),
+        t.cast(Action, Expanded()),
     )
     if scenario == "template_undone":
         storage = ALL_RESIZED

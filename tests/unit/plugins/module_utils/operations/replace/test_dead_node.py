@@ -92,12 +92,12 @@ CASES: dict[str, tuple[Object, t.Any]] = {
     "the node stays silent": ({}, dead_node.TaintNode),
     "the pod tolerates the taint": ({"tainted": True}, dead_node.EvictPod),
     "the pod is not yet removed": ({"tainted": True, "terminating": True}, Wait),
-    "a local volume stays on the node": (STRANDED, dead_node.Done(kept_volume=False)),
+    "a local volume stays on the node": (STRANDED, dead_node.LeftNode(kept_volume=False)),
     "an autoscaler has had no time yet": (STRANDED | {"silent_seconds": 1}, Wait),
     "an autoscaler adds a node": (STRANDED | {"problem_code": ""}, Wait),
     "the volume is moving": ({"tainted": True, "member_node": "n0"}, Wait),
     "the member is not yet stable": (MOVED | {"healthy_seconds": 1}, Wait),
-    "the member is stable": (MOVED | {"healthy_seconds": 5}, dead_node.Done(kept_volume=True)),
+    "the member is stable": (MOVED | {"healthy_seconds": 5}, dead_node.LeftNode(kept_volume=True)),
 }
 
 
@@ -118,7 +118,7 @@ def test_cordoned_nodes_fail_the_evacuation_checks_instead_of_discarding_the_vol
 
 def test_evacuation_continues_if_the_node_is_deleted_but_does_not_start_without_the_node() -> None:
     state, options = build_state(**MOVED, healthy_seconds=5), replace(OPTIONS, node="deleted")
-    assert dead_node.decide_next_evacuation_action(state, options) == dead_node.Done(
+    assert dead_node.decide_next_evacuation_action(state, options) == dead_node.LeftNode(
         kept_volume=True
     ) and dead_node.check_preconditions(state, options)
 

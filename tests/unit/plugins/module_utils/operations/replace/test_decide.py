@@ -56,10 +56,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     Action,
     AddFinalizer,
     DeleteMemberPvc,
-    Done,
     JoinRaftGroups,
     LeaveRaftGroups,
     RemoveFinalizer,
+    Replaced,
     ReplaceOptions,
     ReplaceState,
     RetainVolume,
@@ -520,7 +520,7 @@ ACTION_CASES: list[tuple[str, ReplaceState, type, str]] = [
         build_state(
             observe_cluster(SERVING_RAFT, build_running_pod(1), NEW_PVC, build_record(PHASE_DONE, "new"))
         ),
-        Done,
+        Replaced,
         "",
     ),
     (

@@ -44,10 +44,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     Action,
     AddFinalizer,
     DeleteMemberPvc,
-    Done,
     JoinRaftGroups,
     LeaveRaftGroups,
     RemoveFinalizer,
+    Replaced,
     ReplaceOptions,
     ReplaceState,
     RetainVolume,
@@ -347,9 +347,9 @@ class Run:
         state = self._read_state(self.history, self.did_write)
         self.history = state.history
         action = decide_next_replacement_action(state, self.options)
-        self.did_write = not isinstance(action, (Hold, Done)) and type(action).__name__ != "Wait"
-        if isinstance(action, (Hold, Done)):
-            self.outcome = "done" if isinstance(action, Done) else action.reasons[0].code
+        self.did_write = not isinstance(action, (Hold, Replaced)) and type(action).__name__ != "Wait"
+        if isinstance(action, (Hold, Replaced)):
+            self.outcome = "done" if isinstance(action, Replaced) else action.reasons[0].code
             return
         self.writes += self.did_write
         self.world.act(action)

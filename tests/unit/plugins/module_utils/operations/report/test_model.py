@@ -7,6 +7,7 @@ from __future__ import annotations
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.timestamps import parse_timestamp
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import (
     receipt as operation_receipt,
 )
@@ -26,10 +27,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     build_leadership_periods,
     split_restart_into_phases,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.records.receipts import (
-    MAX_TEXT_CHARS,
-    parse_timestamp,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.receipts import MAX_TEXT_CHARS
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -34,11 +34,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.decide import (
     NEXT_ACTION_NAMES,
     Action,
-    Done,
     RaisePartition,
     ReachedTarget,
     ReplacePod,
     RestoreStrategy,
+    Updated,
     UpgradeOptions,
     UpgradeState,
     decide_next_upgrade_action,
@@ -350,7 +350,7 @@ def test_upgrade_neither_replaces_a_pod_nor_finishes_while_an_api_read_fails(obs
             decide_when_stable(
                 incomplete, options=dataclasses.replace(UPGRADE_OPTIONS, is_rollback=is_rollback)
             ),
-            ReplacePod | RestoreStrategy | Done | ReachedTarget,
+            ReplacePod | RestoreStrategy | Updated | ReachedTarget,
         )
 
 

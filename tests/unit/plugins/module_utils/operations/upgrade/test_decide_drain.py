@@ -17,8 +17,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.decide import (
     Action,
-    Done,
     ReplacePod,
+    Updated,
     UpgradeOptions,
     UpgradeState,
     decide_next_upgrade_action,
@@ -102,7 +102,7 @@ def drain(world: DrainedWorld, **overrides: float) -> Action:
         stability = update_stability_and_progress(stability, observation, health, options)
         state = UpgradeState(observation, health, stability, is_probe_running=bool(world.restarts))
         action = decide_next_upgrade_action(state, options)
-        if isinstance(action, (Done, Hold)):
+        if isinstance(action, (Updated, Hold)):
             return action
         if isinstance(action, ReplacePod):
             world.write_rate = client_rate + int(options.probe_writes_per_second)
@@ -112,7 +112,7 @@ def drain(world: DrainedWorld, **overrides: float) -> Action:
 
 def test_drain_moves_a_follower_and_the_leader_in_12_seconds_each_at_15_writes_per_second() -> None:
     world = DrainedWorld(15, 12, {0, 1})
-    assert drain(world) == Done()
+    assert drain(world) == Updated()
     assert [ordinal for _second, ordinal in world.restarts] == [1, 0] and not world.damaged_ordinals
 
 
@@ -132,7 +132,7 @@ def test_drain_restarts_no_member_if_the_raft_log_would_not_outlast_a_move() -> 
 
 def test_a_drain_waits_for_stability_only_between_members() -> None:
     world = DrainedWorld(5, 12, {1, 2})
-    assert drain(world, final_stable_seconds=0) == Done()
+    assert drain(world, final_stable_seconds=0) == Updated()
     (first_at, _first), (second_at, _second) = world.restarts
     downtime_seconds = world.move_seconds + START_SECONDS
     assert first_at <= 3 and second_at - first_at >= downtime_seconds + 10
@@ -144,7 +144,7 @@ def test_drain_waits_for_the_stable_window_of_a_pod_that_has_just_become_ready()
     pod = world.pods[2]
     assert pod
     pod.ready_since = 0
-    assert drain(world) == Done() and world.restarts[0][0] >= 10
+    assert drain(world) == Updated() and world.restarts[0][0] >= 10
 
 
 @settings(max_examples=count_examples(gate=25, thorough=200), deadline=None)
@@ -155,4 +155,4 @@ def test_drain_either_moves_all_affected_members_without_data_loss_or_restarts_n
     world = DrainedWorld(write_rate, move_seconds, moving)
     end = drain(world)
     assert not world.damaged_ordinals
-    assert len(world.restarts) == (len(moving) if end == Done() else 0), end
+    assert len(world.restarts) == (len(moving) if end == Updated() else 0), end

@@ -15,10 +15,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.engine i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.model import Hold, Stability
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.decide import (
     Action,
-    Done,
     RaisePartition,
     ReplacePod,
     RestoreStrategy,
+    Updated,
     UpgradeOptions,
     UpgradeState,
     decide_next_upgrade_action,
@@ -87,8 +87,8 @@ def run_update(world: EmptySnapshotWorld, kill_seconds: frozenset[int]) -> Actio
         )
         action = decide_next_upgrade_action(UpgradeState(observed, health, stability), OPTIONS)
 
-        assert not (world.missing_records and (health.healthy or isinstance(action, (ReplacePod, Done))))
-        if isinstance(action, (Done, Hold)):
+        assert not (world.missing_records and (health.healthy or isinstance(action, (ReplacePod, Updated))))
+        if isinstance(action, (Updated, Hold)):
             return action
         if isinstance(action, (ReplacePod, RaisePartition, RestoreStrategy)):
             world.set_spec(partition=action.partition)
@@ -105,7 +105,7 @@ def test_update_loses_no_records_if_each_member_restarts_within_the_expected_dow
 ) -> None:
     world = EmptySnapshotWorld(rate, startup_seconds=3)
     end = run_update(world, deaths)
-    assert not world.missing_records and isinstance(end, Done) == (
+    assert not world.missing_records and isinstance(end, Updated) == (
         rate * OPTIONS.max_downtime_seconds < LOG_ENTRIES
     )
 

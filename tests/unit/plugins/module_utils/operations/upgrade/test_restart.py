@@ -27,8 +27,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.m
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade import checks
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.decide import (
     Action,
-    Done,
     ReplacePod,
+    Updated,
     UpgradeOptions,
     UpgradeState,
     decide_next_upgrade_action,
@@ -103,10 +103,10 @@ class RestartSimulation:
             health = evaluate_health(observed, LIMITS)
             stability = update_stability_and_progress(stability, observed, health, self.options, did_write)
             action = decide_next_upgrade_action(UpgradeState(observed, health, stability), self.options)
-            if isinstance(action, (Done, Hold)):
+            if isinstance(action, (Updated, Hold)):
                 self.world.set_spec(
                     annotations={
-                        RESTARTING_ANNOTATION: "" if isinstance(action, Done) else restart.annotation
+                        RESTARTING_ANNOTATION: "" if isinstance(action, Updated) else restart.annotation
                     }
                 )
                 return action
@@ -146,14 +146,14 @@ def test_restart_replaces_each_pod_once_and_the_leader_of_the_most_groups_last(
     world = World(groups=3, leaders=leaders)
     world.set_spec(partition=partition)
     simulation = RestartSimulation(world)
-    assert isinstance(simulation.run(), Done) and simulation.restarted_ordinals == order
+    assert isinstance(simulation.run(), Updated) and simulation.restarted_ordinals == order
     assert (world.strategy, world.partition, world.update_revision, world.replaced_by_controller) == (
         "RollingUpdate",
         partition,
         "a",
         [],
     )
-    assert isinstance(simulation.run(), Done) and len(simulation.restarted_ordinals) == 2 * MEMBER_COUNT, (
+    assert isinstance(simulation.run(), Updated) and len(simulation.restarted_ordinals) == 2 * MEMBER_COUNT, (
         "a second restart replaces every pod again"
     )
 
@@ -163,11 +163,11 @@ def test_restart_that_is_killed_at_any_point_and_resumed_replaces_no_pod_twice(
     ordinal: int | None, expected_order: list[int]
 ) -> None:
     uninterrupted = RestartSimulation(World(), ordinal)
-    assert isinstance(uninterrupted.run(), Done) and uninterrupted.restarted_ordinals == expected_order
+    assert isinstance(uninterrupted.run(), Updated) and uninterrupted.restarted_ordinals == expected_order
     for point in range(1, uninterrupted.points_passed + 1):
         for kill_points in ({point}, {point, point + 7}):
             simulation = RestartSimulation(World(), ordinal, kill_points)
-            assert isinstance(simulation.run(), Done)
+            assert isinstance(simulation.run(), Updated)
             assert simulation.restarted_ordinals == expected_order, (
                 kill_points,
                 "a pod that was already replaced stays",
@@ -185,7 +185,7 @@ def test_restart_stops_while_paused_and_continues_when_unpaused() -> None:
         and not simulation.restarted_ordinals
     )
     world.set_spec(annotations={PAUSED_ANNOTATION: ""})
-    assert isinstance(simulation.run(), Done) and simulation.restarted_ordinals == [2, 1, 0]
+    assert isinstance(simulation.run(), Updated) and simulation.restarted_ordinals == [2, 1, 0]
 
 
 def test_restart_stops_after_the_first_member_that_does_not_return() -> None:

@@ -32,13 +32,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.m
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.decide import (
     Action,
-    Done,
     LowerPartition,
     RaisePartition,
     ReachedTarget,
     Restart,
     RestoreStrategy,
     SwitchImage,
+    Updated,
     UpgradeOptions,
     UpgradeState,
     Write,
@@ -279,9 +279,9 @@ class Driver:
         action: Action = Wait(())
         while self.world.now < until:
             action = self.run_iteration()
-            if isinstance(action, Done):
+            if isinstance(action, Updated):
                 self.check_done()
-            if isinstance(action, Done | ReachedTarget | Hold):
+            if isinstance(action, Updated | ReachedTarget | Hold):
                 return action
             self.pass_time(1 if self.did_write else 2)
         return action
@@ -408,12 +408,12 @@ def run_update_and_rollback(script: Script) -> Driver:
     driver = Driver(script)
     driver.run_through_faults()
     end = driver.finish()
-    assert isinstance(end, Done | Hold), driver.event_log
-    assert script.revision_behavior != "good" or isinstance(end, Done), (end, driver.event_log)
+    assert isinstance(end, Updated | Hold), driver.event_log
+    assert script.revision_behavior != "good" or isinstance(end, Updated), (end, driver.event_log)
     if driver.desired_template == "b":
         driver.roll_back()
         end = driver.finish()
-    assert isinstance(end, Done) or not script.rollback_uses_on_delete or driver.is_unrecoverable(), (
+    assert isinstance(end, Updated) or not script.rollback_uses_on_delete or driver.is_unrecoverable(), (
         end,
         driver.event_log,
     )
@@ -445,7 +445,7 @@ def run_to_completion(script: Script) -> Driver:
     """Run a history without faults, and assert that the update finishes."""
     driver = Driver(script)
     driver.run_through_faults()
-    assert isinstance(driver.finish(), Done)
+    assert isinstance(driver.finish(), Updated)
     return driver
 
 
@@ -479,7 +479,7 @@ def test_update_interrupted_at_any_step_ends_in_the_same_state_as_an_uninterrupt
 def test_update_without_faults_replaces_each_pod_once_and_in_order() -> None:
     def list_replaced_ordinals(script: Script) -> list[int]:
         driver = Driver(script)
-        assert isinstance(driver.finish(), Done)
+        assert isinstance(driver.finish(), Updated)
         return driver.replaced_ordinals
 
     assert list_replaced_ordinals(Script()) == [2, 1, 0]
@@ -492,7 +492,7 @@ def test_update_without_faults_replaces_each_pod_once_and_in_order() -> None:
 def test_update_in_place_keeps_every_pod_and_lowers_the_partition_one_member_at_a_time() -> None:
     driver, partitions = Driver(Script(switchable=ALL_MEMBERS)), []
     uids = [pod.uid for pod in driver.world.pods.values()]
-    while not isinstance(driver.run(driver.world.now + 1), Done):
+    while not isinstance(driver.run(driver.world.now + 1), Updated):
         partitions.append(driver.world.partition)
     assert [pod.uid for pod in driver.world.pods.values()] == uids
     assert driver.replaced_ordinals == [2, 1, 0] and list(dict.fromkeys(partitions)) == [3, 2, 1, 0]
@@ -505,7 +505,7 @@ def test_partition_is_not_lowered_before_the_controller_has_seen_the_new_label()
         driver.run_iteration()
     driver.world.controller_down_until = driver.world.now + 20
     driver.run(driver.world.controller_down_until - 2)
-    assert driver.world.partition == MEMBER_COUNT and isinstance(driver.finish(), Done)
+    assert driver.world.partition == MEMBER_COUNT and isinstance(driver.finish(), Updated)
 
 
 @pytest.mark.parametrize("use_on_delete", [False, True])
@@ -518,7 +518,7 @@ def test_last_member_that_fails_in_place_can_be_rolled_back(use_on_delete: bool)
     driver.world.fail_readiness_probe(driver.replaced_ordinals[-1], 10 * MAX_SECONDS)
     assert isinstance(driver.finish(), Hold)
     driver.roll_back()
-    assert isinstance(driver.finish(), Done)
+    assert isinstance(driver.finish(), Updated)
 
 
 @pytest.mark.parametrize(
@@ -544,7 +544,7 @@ def test_bad_revision_stops_the_update_at_the_first_member_and_can_be_rolled_bac
         and sum(driver.world.is_serving(o) for o in driver.world.id_by_ordinal) == MAJORITY
     )
     driver.roll_back()
-    assert isinstance(driver.finish(), Done)
+    assert isinstance(driver.finish(), Updated)
 
 
 def test_revision_that_never_catches_up_stops_the_update_at_the_first_member() -> None:
@@ -561,7 +561,7 @@ def test_pause_stops_the_update_between_members_and_a_later_run_finishes() -> No
     assert driver.replaced_ordinals == [2] and driver.world.is_caught_up(2)
     driver.world.set_spec(annotations={PAUSED_ANNOTATION: ""})
     driver.start_new_run()
-    assert isinstance(driver.finish(), Done)
+    assert isinstance(driver.finish(), Updated)
 
 
 def test_template_change_by_another_tool_stops_the_update_and_reaches_only_one_pod() -> None:

@@ -23,10 +23,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     bootstrap,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.deploy.startup.bootstrap import (
+    AwaitMembers,
     FinishBootstrap,
     FinishJoin,
     Scale,
-    Wait,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.render import config, render
 
@@ -102,14 +102,14 @@ NO_DATA: t.Any = {"state": "Learner", "voters": (), "leader": None, "applied": N
     ],
 )
 def test_bootstrap_waits_until_the_started_members_form_one_healthy_cluster(members: list[Member]) -> None:
-    assert isinstance(decide(*members), Wait)
+    assert isinstance(decide(*members), AwaitMembers)
 
 
 def test_bootstrap_stops_a_member_without_data_while_no_earlier_member_answers() -> None:
     assert decide(build_observed_member(1, None), build_observed_member(2, None)) == Scale(1)
     assert decide(build_observed_member(1, None), with_raft_fields(TWO_MEMBERS[1], **NO_DATA)) == Scale(1)
     assert isinstance(
-        decide(build_observed_member(1, None), TWO_MEMBERS[1], build_observed_member(3, None)), Wait
+        decide(build_observed_member(1, None), TWO_MEMBERS[1], build_observed_member(3, None)), AwaitMembers
     )
 
 
@@ -131,7 +131,7 @@ def test_bootstrap_is_blocked_when_the_next_member_could_not_join() -> None:
     action = decide(
         first, with_raft_fields(TWO_MEMBERS[1], ["data_0"], state="Leader", leader=2, quorum_ack_ms=1)
     )
-    assert isinstance(action, Wait) and action.blocked and action.reason.code == "join_blocked"
+    assert isinstance(action, AwaitMembers) and action.blocked and action.reason.code == "join_blocked"
 
 
 def test_bootstrap_reports_join_blocked_when_a_half_joined_member_without_data_keeps_crashing() -> None:
@@ -141,7 +141,7 @@ def test_bootstrap_reports_join_blocked_when_a_half_joined_member_without_data_k
         starting, pod=dataclasses.replace(starting.pod, problem_code="pod_crashing")
     )
     action = decide(joining, crashing)
-    assert isinstance(action, Wait) and action.blocked and action.reason.code == "join_blocked"
+    assert isinstance(action, AwaitMembers) and action.blocked and action.reason.code == "join_blocked"
     assert not decide(joining, starting).blocked
     assert not decide(FIRST_MEMBER, crashing).blocked
 
