@@ -85,6 +85,7 @@ def find_health_warnings(observation: Observation) -> Iterator[Reason]:
         yield from _check_image_matches_template(member, observation.sts)
         if member.pvc is not None:
             yield from pvc_findings.check_space_measurable(member.pvc)
+            yield from filter(None, [pvc_findings.find_failed_resize(member.pvc)])
 
     annotations = observation.annotations
     yield from pvc_findings.check_pvc_annotation_is_valid(annotations)
@@ -537,8 +538,7 @@ def _check_pvc(
         pvc, f"{pvc_findings.PROVISIONING_FAILED}: {error}" if error else "it is not bound to a volume"
     )
     yield from pvc_findings.check_pvc_volume_unchanged(pvc, sts.annotations)
-    # Pending and failed resizes share one code here. ``pc_pvc_check`` tells them apart.
-    for resize in pvc_findings.check_pvc_resize_finished(pvc):
+    for resize in () if pvc_findings.find_failed_resize(pvc) else pvc_findings.check_pvc_resize_finished(pvc):
         yield pvc_findings.build_pvc_finding(pvc, "claim_resizing", resize.message)
     # The kubelet only measures mounted volumes, and other findings report a container that is not running.
     if member.pod is not None and member.pod.container_running:

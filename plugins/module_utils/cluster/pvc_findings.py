@@ -229,20 +229,34 @@ def check_pvc_resize_finished(pvc: Pvc) -> Iterator[Reason]:
     if not (conditions or pvc.resize_status or _is_smaller_than_requested(pvc)):
         return
 
-    details = filter(None, (*conditions.values(), pvc.resize_status, pvc.event_message))
+    errors = [text for condition, text in conditions.items() if condition in RESIZE_ERROR_CONDITIONS]
+    details = errors or filter(None, (*conditions.values(), pvc.resize_status, pvc.event_message))
     cause = "; ".join(details) or "Kubernetes reports no cause"
     capacity = pvc.capacity or "unknown"
     text = end_sentence(
         f"PVC {pvc.name} requests {pvc.requested_size} and its capacity is {capacity}: {cause}"
     )
 
-    has_failed = pvc.resize_status.endswith(("Infeasible", "Failed")) or any(
-        condition in RESIZE_ERROR_CONDITIONS for condition in conditions
-    )
-    if has_failed:
+    if errors or pvc.resize_status.endswith(("Infeasible", "Failed")):
         yield build_pvc_finding(pvc, "resize_failed", text)
     else:
         yield build_pvc_finding(pvc, "resize_pending", text)
+
+
+def find_failed_resize(pvc: Pvc) -> Reason | None:
+    """Return the finding for an expansion that no wait and no restart completes. The volume still works."""
+    finding = next(check_pvc_resize_finished(pvc), None)
+    return (
+        finding if finding and finding.code == "resize_failed" and not needs_remount_to_resize(pvc) else None
+    )
+
+
+def check_can_be_mounted_again(pvc: Pvc) -> Iterator[Reason]:
+    """Yield a finding if the file system could not be expanded, because every mount tries that first."""
+    failure = find_failed_resize(pvc)
+    if failure and ("NodeResizeError" in pvc.conditions or pvc.resize_status.startswith("Node")):
+        text = f"Member {pvc.ordinal} might not start again if it is stopped. {failure.message}"
+        yield build_pvc_finding(pvc, failure.code, text)
 
 
 def is_resize_failing(pvc: Pvc, now: float) -> bool:

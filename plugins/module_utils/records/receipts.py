@@ -149,7 +149,9 @@ class ExpandedPvc:
     claim: Text = ""
     ordinal: Integer | None = None
     size_before: t.Annotated[Text, Key("from")] = ""
-    size: Text = ""
+    size: Text = ""  # as requested
+    capacity: Text = ""
+    error: Text = ""
     seconds: Number | None = None
 
 

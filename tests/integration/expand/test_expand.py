@@ -216,15 +216,30 @@ def test_expand_reports_the_csi_driver_error_and_completes_after_the_driver_reco
     with fail_volume_expansion(cluster, 2, "node", "INTERNAL the file system is too old"):
         with fail_volume_expansion(cluster, 2, "controller", "RESOURCE_EXHAUSTED the pool is full"):
             assert_expansion_stops_with("the pool is full")
-            update = cluster.play(
-                "upgrade", quick=False, pc_image="robustmq/placement-center:0.4.0", pc_stable_seconds=1
-            ).failure()
-            assert "claim_resizing" in {refusal["reason"] for refusal in update["refusals"]}, update
+            assert "the pool is full" in cluster.play_successfully("status").output
+            cluster.play_successfully("backup")
         assert_expansion_stops_with("the file system is too old")
+        update = cluster.play("upgrade", pc_image="robustmq/placement-center:0.4.0").failure()
+        assert "resize_failed" in {refusal["reason"] for refusal in update["refusals"]}, update
     # The kubelet tries again after up to two minutes.
     run = run_expand(cluster, "2Gi", pc_wait_patience=240, pc_step_timeout=300)
     assert run.exit_code == 0, run.output
     assert_expansion_is_complete(cluster, before)
+
+
+@pytest.mark.core
+def test_failed_file_system_expansion_blocks_only_the_stop_of_its_member(cluster: Cluster) -> None:
+    deploy_on_xfs(cluster)
+    with fail_volume_expansion(cluster, 2, "node", "INTERNAL the file system is too old"):
+        failure = run_expand(cluster, "2Gi", pc_wait_patience=5).failure()
+        assert failure["reason"] == "resize_failed" and "replace_member" in failure["hint"], failure
+        assert failure["msg"].count("the file system is too old") == 1, failure
+        assert cluster.play_successfully("backup").last_result("pc_backup")["level"] == 2
+        cluster.play_successfully("restart", pc_ordinal=0)
+        for playbook in ("restart", "hibernate"):
+            assert cluster.play(playbook, "--check").failure()["reason"] == "resize_failed"
+        cluster.play_successfully("replace_member", pc_ordinal=2, pc_discard=f"{NAME}-2")
+    assert "resize_failed" not in cluster.play_successfully("status").output
 
 
 @pytest.mark.core

@@ -47,8 +47,8 @@ codes:
       Monitor the volume another way. If it is a directory on the node, monitor the node's free disk space.
   claim_resizing:
     meaning: |
-      The expansion of a member's PVC has not started, is in progress or has failed. Playbooks restart no member in the meantime. ``pc_pvc_check``
-      reports the same state as ``resize_pending`` or ``resize_failed``.
+      The expansion of a member's PVC has not started or is in progress. Playbooks restart no member in the meantime. ``pc_pvc_check`` reports the
+      same state as ``resize_pending``.
 
       *To confirm:* Run ``kubectl describe pvc PVC``.
     hint: >-
@@ -62,12 +62,15 @@ codes:
       Wait for the volume to expand. If the PVC has the condition ``FileSystemResizePending``, its file system may grow only after the pod is restarted.
   resize_failed:
     meaning: |
-      The expansion of a PVC failed. The message quotes the CSI driver's error.
+      The expansion of a PVC failed. The message quotes the CSI driver's error. The member keeps serving, so ``status`` only warns, and backups and
+      repairs continue. If the volume has grown but its file system has not, the next mount may fail too. Playbooks then refuse to stop that member, also for
+      a cold backup. Do not delete its pod.
 
       *To confirm:* Run ``kubectl describe pvc PVC``.
     hint: >-
-      Set ``pc_storage_size`` to a size that the CSI driver can provide. After a failed expansion, Kubernetes accepts any smaller request that is above the
-      volume's current size.
+      Correct the cause that the CSI driver names, and repeat the expansion. If the size is the cause, set ``pc_storage_size`` to less, but to more than the
+      PVC's capacity. To give the member a new volume of the earlier size instead, run ``robustmq.placement_center.replace_member`` with ``pc_ordinal`` set to
+      the member's ordinal and ``pc_discard`` set to its pod's name.
   resize_offline:
     meaning: |
       A volume was expanded, but its file system does not grow while it is mounted.

@@ -25,8 +25,8 @@ HINT_BY_CODE = {
     " size. A broker that has stopped or has failed writes then starts again.",
     "claim_terminating": "Leave the broker's pod in place, and run the ``recover`` playbook, which binds the"
     " PersistentVolume to a new PVC.",
-    "resize_failed": "Set ``pc_broker_storage_size`` to a size that the CSI driver can provide, and that is"
-    " above the volume's current size.",
+    "resize_failed": "Correct the cause that the CSI driver names, and repeat the expansion. If the size is"
+    " the cause, set ``pc_broker_storage_size`` to less, but to more than the PVC's capacity.",
     "claim_missing": LOST_HINT,
 }
 

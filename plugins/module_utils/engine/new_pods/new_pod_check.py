@@ -10,6 +10,7 @@ prevents that dry run, and the pod is then predicted from the running one.
 from __future__ import annotations
 
 from collections.abc import Container, Iterable, Sequence
+from functools import cached_property
 
 from ...base.aliases import Object
 from ...base.errors import Forbidden, Refused, end_sentence
@@ -17,6 +18,7 @@ from ...base.wait import poll_until_timeout
 from ...cluster import members, names, next_pod, sizing, views
 from ...cluster.nodes.fit import Successor, is_pod_working
 from ...cluster.observe import read_revision_templates
+from ...cluster.pvc_findings import check_can_be_mounted_again
 from ...k8s import namespace_limits
 from ...k8s.client import check_configmaps_and_secrets_exist, require_statefulset
 from ...k8s.lookups import try_read_volume
@@ -47,22 +49,37 @@ class ServerPods:
         self.by_ordinal = views.find_owned_pods(self.in_namespace, statefulset)
         self.templates = read_revision_templates(ctx.kube, statefulset)
 
+    @cached_property
+    def _pvcs(self) -> dict[int, Object]:
+        """The pods' PVCs by ordinal."""
+        items = self._ctx.kube.list_objects("PersistentVolumeClaim", self._ctx.namespace).items
+        by_name = {pvc["metadata"]["name"]: pvc for pvc in items}
+        name, template = self.statefulset["metadata"]["name"], names.find_data_pvc_template(self.statefulset)
+        pvcs = {ordinal: by_name.get(format_pvc_name(name, ordinal, template)) for ordinal in self.by_ordinal}
+        return {ordinal: pvc for ordinal, pvc in pvcs.items() if pvc}
+
+    def check_mounts(self, ordinals: Container[int]) -> list[Refused]:
+        """Return an error for each of these working pods whose successor might not get its volume."""
+        return [
+            finding.to_error()
+            for ordinal, pvc in self._pvcs.items()
+            if ordinal in ordinals and is_pod_working(self.by_ordinal[ordinal])
+            for finding in check_can_be_mounted_again(views.parse_pvc(pvc, ordinal))
+        ]
+
     def get_template(self, pod: Object) -> Object | None:
         """Return the template from which a pod was created; None if that is unknown."""
         return self.templates.get(next_pod.get_revision(pod))
 
     def read_successors(self, ordinals: Container[int], template: Object) -> list[Successor]:
         """Return the predicted successors of those pods with these ordinals that have a node."""
-        kube, name = self._ctx.kube, self.statefulset["metadata"]["name"]
         placed = {ordinal: pod for ordinal, pod in self.by_ordinal.items() if pod["spec"].get("nodeName")}
-        pvcs = kube.list_objects("PersistentVolumeClaim", self._ctx.namespace).items
-        volumes = {pvc["metadata"]["name"]: pvc["spec"].get("volumeName", "") for pvc in pvcs}
-        pvc_template = names.find_data_pvc_template(self.statefulset)
+        volumes = {ordinal: pvc["spec"].get("volumeName", "") for ordinal, pvc in self._pvcs.items()}
         return [
             Successor(
                 pod,
                 next_pod.predict_pod(pod, template, self.get_template(pod)),
-                try_read_volume(kube, volumes.get(format_pvc_name(name, ordinal, pvc_template), "")),
+                try_read_volume(self._ctx.kube, volumes.get(ordinal, "")),
                 [peer["spec"]["nodeName"] for other, peer in placed.items() if other != ordinal],
             )
             for ordinal, pod in sorted(placed.items())
@@ -188,7 +205,8 @@ def check_member_update(
     is_in_place = may_resize and outdated and _can_resize(ctx, pods, list(outdated.values()), template)
     if quota_errors and is_in_place:
         quota_errors = check.check_quotas(is_in_place=True)
-    return [*check.check_template(planned, referrer), *quota_errors], check.fit
+    mount_errors = [] if is_in_place else pods.check_mounts(outdated)
+    return [*check.check_template(planned, referrer), *quota_errors, *mount_errors], check.fit
 
 
 def _can_resize(ctx: ModuleContext, pods: ServerPods, outdated: list[Object], template: Object) -> bool:
@@ -225,7 +243,9 @@ def check_member_restart(
         newest = statefulset["spec"]["template"]
         template = newest if revision == sts.update_revision else pods.templates.get(revision, newest)
         successors = pods.read_successors(group, template)
-        if not keeps_volume:
+        if keeps_volume:
+            refusals += pods.check_mounts(group)
+        else:
             successors = [each._replace(volume=None) for each in successors]
         if is_imminent and not any(each.is_working for each in successors):
             refusals += FitCheck(ctx, successors, sizing.MEMBER).check_without_placeholders()

@@ -22,7 +22,7 @@ from ...cluster.names import (
     PROFILE_ANNOTATION,
     WHEN_SCALED_IN,
 )
-from ...cluster.pvc_findings import check_pvc_resize_finished
+from ...cluster.pvc_findings import check_pvc_resize_finished, find_failed_resize
 from ...cluster.raft import HealthLimits
 from ...cluster.volumes import model
 from ...cluster.volumes.model import StorageObservation
@@ -162,7 +162,8 @@ def find_member_pvc(storage: StorageObservation, member: Member) -> Pvc | None:
 
 
 def _check_no_pvc_expansion(pvc: Pvc) -> Iterator[Refused]:
-    for finding in check_pvc_resize_finished(pvc):
+    """Refuse to copy a volume whose size is changing. After a failed expansion, the size stays."""
+    for finding in () if find_failed_resize(pvc) else check_pvc_resize_finished(pvc):
         yield finding.to_error()
 
 

@@ -22,6 +22,7 @@ from ...base.wait import describe_wait, poll_until_timeout
 from ...cluster.evaluation import evaluate_health
 from ...cluster.model import Reason, VolumeUsage
 from ...cluster.observe import COMPARE_IF_LOG_PURGED
+from ...cluster.pvc_findings import find_failed_resize
 from ...cluster.volumes import pvc_record
 from ...cluster.volumes.observe import StorageObserver
 from ...engine.context import ModuleContext
@@ -263,6 +264,7 @@ def _build_pvc_rows(state: ExpandState, resize_seconds_by_pvc: Mapping[str, floa
             "size": pvc.requested_size,
             "capacity": pvc.capacity,
             "filesystem_bytes": filesystem_bytes,
+            "error": failure.message if (failure := find_failed_resize(pvc)) else "",
         }
         rows.append({**row, "seconds": resize_seconds_by_pvc.get(pvc.name)})
     return rows

@@ -71,6 +71,8 @@ def check_hibernate_preconditions(state: StepState) -> Iterator[Reason]:
     )
     if find_active_hibernation(state) is None:
         yield from steps.list_health_problems(state)
+        for pvc in filter(None, (member.pvc for member in state.observation.members)):
+            yield from pvc_findings.check_can_be_mounted_again(pvc)
         yield from (
             Reason(error.reason, str(error)) for error in check_no_update_in_progress(state.observation)
         )

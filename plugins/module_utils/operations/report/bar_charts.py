@@ -122,7 +122,7 @@ def draw_pvc_expansion_chart(operation: OperationReport, width: float) -> Pictur
 def _build_pvc_bar(pvc: PvcExpansion) -> Bar:
     new_size = pvc.size_after or "?"
     if pvc.duration_seconds is None:
-        return Bar(pvc.name, 0.0, f"size is {new_size}", "expected")
+        return Bar(pvc.name, 0.0, f"size is {pvc.capacity or new_size}", "expected")
 
     old_size = pvc.size_before or "?"
     duration = formatting.format_duration(pvc.duration_seconds)

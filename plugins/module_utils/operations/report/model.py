@@ -43,8 +43,10 @@ class PvcExpansion(t.NamedTuple):
     name: str
     ordinal: int | None
     size_before: str
-    size_after: str
+    size_after: str  # as requested
     duration_seconds: float | None
+    capacity: str = ""  # when the operation ended
+    error: str = ""  # of a failed expansion
 
 
 class BackupSummary(t.NamedTuple):
@@ -145,8 +147,9 @@ class OperationReport:
 
     @property
     def hold_reasons(self) -> tuple[StopReason, ...]:
-        """The reasons why the operation stopped, from all member restarts in order."""
-        return tuple(hold for step in self.steps for hold in step.hold_reasons)
+        """The reasons why the operation stopped, from all member restarts and expansions in order."""
+        failures = [StopReason(code="resize_failed", message=pvc.error) for pvc in self.pvcs if pvc.error]
+        return (*(hold for step in self.steps for hold in step.hold_reasons), *failures)
 
 
 def build_operation_report(receipt: StoredReceipt) -> OperationReport | None:
@@ -268,7 +271,15 @@ def _build_member_restart(
 def _list_pvc_expansions(facts: OperationFacts) -> tuple[PvcExpansion, ...]:
     old_sizes = {pvc.claim: pvc.size_before for pvc in facts.plan}
     return tuple(
-        PvcExpansion(pvc.claim, pvc.ordinal, old_sizes.get(pvc.claim, ""), pvc.size, pvc.seconds)
+        PvcExpansion(
+            pvc.claim,
+            pvc.ordinal,
+            old_sizes.get(pvc.claim, ""),
+            pvc.size,
+            pvc.seconds,
+            pvc.capacity,
+            pvc.error,
+        )
         for pvc in facts.claims
     )
 

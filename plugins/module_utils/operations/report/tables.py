@@ -93,7 +93,7 @@ def _build_pvc_table(operation: OperationReport) -> Table:
     rows = []
     for pvc in operation.pvcs:
         old_size = pvc.size_before or "unknown"
-        new_size = pvc.size_after or "unknown"
+        new_size = pvc.capacity or pvc.size_after or "unknown"
         rows.append((pvc.name, old_size, new_size, formatting.format_duration(pvc.duration_seconds)))
     return Table("PVCs", ("PVC", "Old size", "New size", "Duration"), tuple(rows))
 

@@ -57,8 +57,7 @@ from .test_evaluation import LIMITS
 
 Object = dict[str, t.Any]
 PVC_NAME = "data-pc-0"
-# The health evaluation has one code for a resize, whether it is pending or has failed.
-HEALTH_CODES = {"resize_pending": "claim_resizing", "resize_failed": "claim_resizing"}
+HEALTH_CODES = {"resize_pending": "claim_resizing"}
 
 
 def build_pod(name: str, ordinal: int | None, **status: t.Any) -> Object:
@@ -154,7 +153,10 @@ def collect_reasons(api: FakeApi) -> tuple[Sequence[Reason], Sequence[Reason]]:
     kube = t.cast(t.Any, api)
     observation = Observer(kube, "ns", "pc", PROFILES["contract"]).observe()
     storage = StorageObserver(kube, "ns", "pc").observe()
-    return evaluate_health(observation, LIMITS).reasons, findings.evaluate_pvcs(
+    health = evaluate_health(observation, LIMITS)
+    assert "resize_failed" not in {each.code for each in health.reasons}, "the member still serves"
+    failed_resizes = [each for each in health.concerns if each.code == "resize_failed"]
+    return [*health.reasons, *failed_resizes], findings.evaluate_pvcs(
         storage, LIMITS.min_free_percent
     ).reasons
 

@@ -323,7 +323,7 @@ PRECONDITION_CASES: list[tuple[str, plan.BackupOptions, StorageObservation, Obje
             snapshot_drivers=frozenset(),
         ),
         {},
-        ["resize_failed", "no_snapshot_class"],
+        ["no_snapshot_class"],
     ),
     ("the PVC is missing", SNAPSHOT_OPTIONS, build_storage_observation(pvcs={}), {}, ["claim_missing"]),
 ]
