@@ -48,7 +48,7 @@ class ActionModule(module_start.LaunchingAction, pc_variables.ActionModule):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         """Run the module and return its result."""
-        variables = task_vars or {}
+        variables, module_vars = task_vars or {}, self.use_controller(task_vars)
         result: dict[str, t.Any] = ActionBase.run(self, tmp, task_vars)
         run_timer.start_with_role(self._task, variables)
         args = dict(self._task.args)
@@ -67,7 +67,7 @@ class ActionModule(module_start.LaunchingAction, pc_variables.ActionModule):
         if not result.get("failed"):
             try:
                 with progress_reader.print_wait_reminders(self):
-                    result.update(self._execute_module(module_args=args, task_vars=variables))
+                    result.update(self._execute_module(module_args=args, task_vars=module_vars))
             finally:
                 self._remove_tmp_path(self._connection._shell.tmpdir)
         if warnings:

@@ -27,13 +27,14 @@ class ActionModule(module_start.LaunchingAction, normal.ActionModule):
         """Run the module and return its result."""
         if failure := separate_outputs(self._task.action, self._task.args, task_vars or {}):
             return failure
+        task_vars = self.use_controller(task_vars)
         with progress_reader.print_wait_reminders(self):
             result: dict[str, t.Any] = super().run(tmp, task_vars)
         if self._task.args.get("show"):
             for line in result.get("table", []):
                 terminal.print_line(line)
-        if terminal.is_followed_by_summary(self._task, task_vars or {}):
+        if terminal.is_followed_by_summary(self._task, task_vars):
             return terminal.shorten_failure_output(
-                self._task, result, (task_vars or {}).get("inventory_hostname", "")
+                self._task, result, task_vars.get("inventory_hostname", "")
             )
         return result

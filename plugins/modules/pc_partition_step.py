@@ -68,16 +68,21 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Update one member and require 30 seconds of health
-  robustmq.placement_center.pc_partition_step:
+- name: Stage the new image, which restarts no member
+  robustmq.placement_center.pc_stage:
     namespace: robustmq
-    stable_seconds: 30
-  register: step
+    image: ghcr.io/robustmq/robustmq:v0.4.11
 
 - name: Show the next action without taking it
   robustmq.placement_center.pc_partition_step:
     namespace: robustmq
   check_mode: true
+
+- name: Update one member and require 30 seconds of health
+  robustmq.placement_center.pc_partition_step:
+    namespace: robustmq
+    stable_seconds: 30
+  register: step
 """
 
 RETURN = r"""

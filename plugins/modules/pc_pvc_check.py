@@ -44,7 +44,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Check every member's PVC and free space
+- name: Check the PVCs and the free space of the members and the broker
   robustmq.placement_center.pc_pvc_check:
     namespace: robustmq
   register: volumes
@@ -53,7 +53,11 @@ EXAMPLES = r"""
   ansible.builtin.debug:
     msg: "{{ volumes.table }}"
 
-- name: Check again later to measure growth
+- name: Wait, because the kubelet measures a volume only about once a minute
+  ansible.builtin.pause:
+    minutes: 5
+
+- name: Check again to measure growth
   robustmq.placement_center.pc_pvc_check:
     namespace: robustmq
     previous: "{{ volumes }}"
@@ -61,7 +65,9 @@ EXAMPLES = r"""
 
 - name: Fail if a volume will be full within 48 hours
   ansible.builtin.assert:
-    that: (later.claims | map(attribute='hours_until_full') | reject('none') | select('lt', 48) | list) == []
+    that: every_volume | map(attribute='hours_until_full') | reject('none') | select('lt', 48) | list == []
+  vars:
+    every_volume: "{{ later.claims + [later.broker_claim] | select | list }}"
 
 - name: Fail on any problem, with an account that may not read node statistics
   robustmq.placement_center.pc_pvc_check:

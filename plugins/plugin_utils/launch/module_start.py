@@ -23,7 +23,7 @@ from collections.abc import Iterator, Mapping
 
 from ansible import constants
 from ansible.plugins.action import ActionBase
-from ansible.plugins.loader import module_loader
+from ansible.plugins.loader import connection_loader, module_loader
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import ansible_compat
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import run_timer
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import shared_options
@@ -41,6 +41,20 @@ runpy.run_path({launcher!a})["launch"](**{arguments!a})
 
 class LaunchingAction(ActionBase):
     """An action plugin that runs the task's module with ``launcher.py`` where that is possible."""
+
+    def use_controller(self, task_vars: dict[str, t.Any] | None) -> dict[str, t.Any]:
+        """Make a role's module run on the controller in a user's own play, and return the task's variables.
+
+        The host only stands for a cluster. A local host keeps a Python that the user has chosen.
+        """
+        variables = task_vars or {}
+        if self._task.delegate_to or not shared_options.is_own_play(variables):
+            return variables
+        if not is_local(self):
+            self._connection = connection_loader.get("local", self._play_context, None)
+        elif not self._read_interpreter(variables).startswith("auto"):
+            return variables
+        return {**variables, "ansible_python_interpreter": sys.executable}
 
     def _execute_module(self, *, task_vars: dict[str, t.Any] | None, **options: t.Any) -> dict[str, t.Any]:
         """Run the task's module and return its result."""
@@ -67,8 +81,11 @@ class LaunchingAction(ActionBase):
             return False
         if self._task.delegate_to:
             task_vars = task_vars["ansible_delegated_vars"][self._task.delegate_to]
+        return _is_own_python(self._read_interpreter(task_vars))
+
+    def _read_interpreter(self, task_vars: dict[str, t.Any]) -> str:
         setting = constants.config.get_config_value("INTERPRETER_PYTHON", variables=task_vars)
-        return _is_own_python(str(self._templar.template(setting)))
+        return str(self._templar.template(setting))
 
 
 def _is_own_python(path: str) -> bool:

@@ -37,6 +37,7 @@ class ProgressAction(module_start.LaunchingAction):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         """Run the module with a progress file and return its result."""
+        task_vars = self.use_controller(task_vars)
         result: dict[str, t.Any] = super().run(tmp, task_vars)
         with _print_progress_file() as path:
             args = {**self._task.args, **({"progress_file": path} if module_start.is_local(self) else {})}
@@ -44,9 +45,9 @@ class ProgressAction(module_start.LaunchingAction):
         if _has_secret_variable(result.get("template") or {}):
             # The next task needs the value, so the result is hidden from verbose output instead of redacted.
             result["_ansible_verbose_override"] = True
-        if terminal.is_followed_by_summary(self._task, task_vars or {}):
+        if terminal.is_followed_by_summary(self._task, task_vars):
             return terminal.shorten_failure_output(
-                self._task, result, (task_vars or {}).get("inventory_hostname", "")
+                self._task, result, task_vars.get("inventory_hostname", "")
             )
         return result
 

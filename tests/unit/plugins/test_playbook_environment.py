@@ -192,3 +192,17 @@ def test_resolve_kubeconfig_prefers_the_variable_and_makes_relative_paths_absolu
     configured: t.Any, environment: str, expected: t.Any
 ) -> None:
     assert resolve_kubeconfig(configured, environment, "/here") == expected
+
+
+@pytest.mark.parametrize("role", ["pause", "status", "fleet"])
+def test_role_runs_on_the_controller_for_a_host_of_a_remote_inventory(
+    tmp_path: pathlib.Path, role: str
+) -> None:
+    play = {"hosts": "c01", "gather_facts": False, "roles": [f"robustmq.placement_center.{role}"]}
+    (tmp_path / "site.yml").write_text(yaml.safe_dump([play]))
+    process = run_without_cluster(
+        tmp_path, "-i", "hosts.ini", playbook="site.yml", ANSIBLE_SSH_EXECUTABLE="/bin/false"
+    )
+    assert "KUBECONFIG" in process.stdout and "unreachable=0" in process.stdout, (
+        process.stdout + process.stderr
+    )

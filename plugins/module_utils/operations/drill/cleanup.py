@@ -78,10 +78,7 @@ def find_leftover_objects(kube: Kube, scope: DrillObjectFilter) -> list[Object]:
 
 def _find_scratch_namespaces(kube: Kube, scope: DrillObjectFilter) -> Iterator[Object]:
     for namespace in kube.list_objects("Namespace", label_selector=scope.label_selector).items:
-        if (
-            parse_object_name_suffix(scope.cluster_name, namespace["metadata"]["name"])
-            == objects.SCRATCH_NAMESPACE_SUFFIX
-        ):
+        if _is_scratch_name(scope, namespace["metadata"]["name"]):
             _check_no_other_statefulsets(kube, namespace["metadata"]["name"], scope.cluster_name)
             yield namespace
 
@@ -107,9 +104,15 @@ def _matches_drill_pvc_naming(scope: DrillObjectFilter, claim_ref: ClaimRef) -> 
         return bool(parse_object_name_suffix(scope.cluster_name, claim_ref.name))
     if scope.prepared_namespace:
         return claim_ref.namespace == scope.prepared_namespace
-    return (
-        parse_object_name_suffix(scope.cluster_name, claim_ref.namespace) == objects.SCRATCH_NAMESPACE_SUFFIX
+    return _is_scratch_name(scope, claim_ref.namespace)
+
+
+def _is_scratch_name(scope: DrillObjectFilter, namespace: str) -> bool:
+    """Return whether a drill names its namespace so. One of release 0.7.0 starts with the cluster's name."""
+    suffixes = (
+        parse_object_name_suffix(prefix, namespace) for prefix in (scope.namespace, scope.cluster_name)
     )
+    return objects.SCRATCH_NAMESPACE_SUFFIX in suffixes
 
 
 def _find_statefulset_names(kube: Kube, namespace: str) -> set[str]:

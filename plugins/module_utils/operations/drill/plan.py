@@ -76,7 +76,7 @@ def check_drill_pod_privileges(ctx: ModuleContext, backup: StoredBackup) -> list
     if saved_statefulset is None:
         return []
     drill_statefulset = objects.build_drill_statefulset(
-        saved_statefulset, objects.build_scratch_namespace_name(ctx.name, backup.id), 0, {}
+        saved_statefulset, objects.build_scratch_namespace_name(ctx.namespace, backup.id), 0, {}
     )
     return manifest_objects.check_for_added_privileges(
         drill_statefulset, ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)

@@ -80,7 +80,9 @@ class Drill(Operation):
             *gaps.list_message_loss_warnings(manifest),
             *catalog.warn_about_legacy_signatures([backup], self._keys),
         ]
-        scratch = self._scope.prepared_namespace or objects.build_scratch_namespace_name(ctx.name, backup.id)
+        scratch = self._scope.prepared_namespace or objects.build_scratch_namespace_name(
+            ctx.namespace, backup.id
+        )
         concerns = [warning.to_dict("code", "message") for warning in warnings]
         self.result = {"concerns": concerns, "id": backup.id, "scratch": scratch}
         self._is_low_cpu = capacity.plan_low_cpu_requests(ctx, manifest, scratch)

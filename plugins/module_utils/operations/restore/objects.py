@@ -148,7 +148,7 @@ class DrillJournal(RestoreJournal):
     @property
     def scratch_namespace(self) -> str:
         """The namespace in which the test members run."""
-        return self.prepared_namespace or build_scratch_namespace_name(self.name, self.backup)
+        return self.prepared_namespace or build_scratch_namespace_name(self.namespace, self.backup)
 
     @property
     def labels(self) -> dict[str, str]:
@@ -173,9 +173,9 @@ def build_drill_label_selector(namespace: str, name: str) -> str:
     return ",".join(f"{key}={value}" for key, value in build_drill_labels(namespace, name).items())
 
 
-def build_scratch_namespace_name(name: str, backup_id: str) -> str:
+def build_scratch_namespace_name(namespace: str, backup_id: str) -> str:
     """Return the name of the temporary namespace that a drill (restore test) creates."""
-    return build_object_name(name, backup_id, SCRATCH_NAMESPACE_SUFFIX)
+    return build_object_name(namespace, backup_id, SCRATCH_NAMESPACE_SUFFIX)
 
 
 def read_member_hostnames(manifest: Manifest, profile: Profile) -> dict[int, str]:
