@@ -35,6 +35,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable
     find_started_playbook,
 )
 
+PREFIX = f"{commands.COLLECTION}."
 DEFAULT_INVENTORY = "/etc/ansible/hosts"
 SPEC: dict[str, t.Any] = {
     "operation": {"type": "str", "default": ""},
@@ -93,10 +94,18 @@ class ActionModule(ActionBase):
             ambiguity,
             screen_shown=options["screen_shown"],
             duration_seconds=duration_seconds,
-            role=str(variables.get("ansible_role_name", "")).removeprefix(f"{commands.COLLECTION}."),
+            role=str(variables.get("ansible_role_name", "")).removeprefix(PREFIX),
+            play_roles=[name.removeprefix(PREFIX) for name in variables.get("ansible_play_role_names") or ()],
+            # Ansible prints a warning once for all hosts, and does not name the host.
+            are_warnings_printed=constants.ACTION_WARNINGS
+            and len(variables.get("ansible_play_hosts_all") or ()) == 1,
         )
         cluster = "/".join(filter(None, (options["namespace"], options["name"])))
-        subject = " for ".join(filter(None, (options["operation"], cluster)))
+        subject = " for ".join(
+            filter(
+                None, (run.role if run.role in run_summary.ROLES_BEFORE_MEMBERS else run.operation, cluster)
+            )
+        )
         # Another host's failure can cut this host's role short, and the results would not show that.
         if not (self._task.any_errors_fatal and len(variables.get("ansible_play_batch") or ()) > 1):
             title = subject if is_fleet else f"{subject} (host {host})"
@@ -135,6 +144,7 @@ class ActionModule(ActionBase):
                 name for name in variables if name.startswith("pc_") and not is_unset(variables[name])
             },
             is_command_line_complete=started.name == options["operation"],
+            reads_pc_hosts=not shared_options.is_own_play(variables),
             check_mode=bool(self._task.check_mode),
             list_used_variables=unused_variables.list_used_variables,
         )

@@ -174,6 +174,11 @@ listed:
   elements: str
   returned: with O(list_kept)
   version_added: "0.3.0"
+kept_volumes:
+  description: The names of the kept PersistentVolumes.
+  type: list
+  elements: str
+  returned: with O(list_kept)
 plan:
   description: One line for each backup or volume to delete.
   type: list

@@ -118,6 +118,7 @@ claims:
     ordinal: {description: Ordinal of the member., type: int}
     size: {description: Requested size of the PVC., type: str}
     capacity: {description: Actual capacity of the PVC., type: str}
+    error: {description: The error of a failed expansion. Otherwise empty., type: str}
     filesystem_bytes:
       description: Size of the file system in bytes, as measured by the kubelet.
       type: int

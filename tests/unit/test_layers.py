@@ -222,6 +222,7 @@ IO_FILES = {
     "operations.broker.restart",
     "operations.broker.run",
     "operations.deploy.apply",
+    "operations.deploy.completion",
     "operations.deploy.convergence",
     "operations.deploy.member_services_run",
     "operations.deploy.network_test",

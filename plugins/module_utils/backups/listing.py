@@ -5,16 +5,23 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable
 
 from ..base.wait import Waiter
+from ..cluster.report import align_columns, format_age
 from ..copies.job_runner import JobRunner
 from ..copies.mover_options import build_data_mover_config
 from ..engine.context import ModuleContext
 from ..records.names import build_backup_labels
-from ..records.signed_manifest import compute_key_id
+from ..records.signed_manifest import SigningKeys, compute_key_id
+from ..server.versions import parse_image_tag
 from . import catalog
 from .key_files import LegacyKey
+from .manifests import StoredBackup, describe_destination
 from .store import BackupStore
+
+TABLE_HEADER = ("BACKUP", "AGE", "SIZE", "IMAGE", "VERIFIED", "LAST DRILL", "LOCATION")
+VERIFICATION_BY_LEVEL = ("no", "read back", "opened")
 
 
 def list_backups(ctx: ModuleContext) -> dict[str, t.Any]:
@@ -44,6 +51,24 @@ def list_backups(ctx: ModuleContext) -> dict[str, t.Any]:
         "signing_keys": key_ids,
         "warnings": [f"{warning.code}: {warning.message}" for warning in warnings],
     }
+
+
+def format_backup_table(backups: Iterable[StoredBackup], keys: SigningKeys | None, now: float) -> list[str]:
+    """Return the lines of a table with one row for each backup; empty if there is no backup."""
+    rows = []
+    for backup in backups:
+        row = catalog.build_backup_row(backup, keys, now)
+        verified = f"no ({row['reason']})" if row["reason"] else VERIFICATION_BY_LEVEL[min(row["level"], 2)]
+        age = size = version = place = "-"
+        if row["method"]:  # the manifest can be trusted
+            age, size = format_age(row["created"], now), f"{row['bytes'] / 2**20:.1f} MiB"
+            version, place = (
+                parse_image_tag(backup.manifest.cluster.image) or "-",
+                describe_destination(backup.manifest),
+            )
+        drill = f"{format_age(row['proven'], now)} ago" if row["proven"] else "never"
+        rows.append((backup.id, age, size, version, verified, drill, place))
+    return align_columns([TABLE_HEADER, *rows]) if rows else []
 
 
 def build_job_runner(ctx: ModuleContext) -> JobRunner:

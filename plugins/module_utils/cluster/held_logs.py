@@ -64,6 +64,11 @@ def is_purge_pending(observation: Observation) -> bool:
     )
 
 
+def is_confirmed(observation: Observation) -> bool:
+    """Return whether the metrics show a working log hold, and no raft group's hold is in doubt."""
+    return bool(observation.snapshot_behavior.hold_room_entries) and not _list_unconfirmed_groups(observation)
+
+
 def describe_for_plan(observation: Observation) -> list[str]:
     """Return the notes that say to which raft groups the write rate limit of a plan applies."""
     if not (observation.sts and observation.sts.has_log_hold):

@@ -85,6 +85,7 @@ class ClusterArguments:
     given_names: AbstractSet[str] = frozenset()  # the pc_ variables that have a value, from any source
     # False in AWX and in a user's own playbook, where variables can come from other places.
     is_command_line_complete: bool = False
+    reads_pc_hosts: bool = True  # a user's own play does not
     check_mode: bool = False
     list_used_variables: Callable[[str], Container[str]] = lambda _playbook: ()
     # The variables that get the run's values from the files and inventories above, or by default.
@@ -139,9 +140,10 @@ def build_rerun_command(target: ClusterArguments, playbook: str, settings: Mappi
     if target.is_command_line_complete and not target.list_unprintable_variables():
         command = build_playbook_command(target, playbook, settings, target.extra_vars)
         return f"{command} --check" if target.check_mode else command
-    if "pc_hosts" in target.variables:  # a confirmation must not reach the run's other clusters
-        settings = {"pc_hosts": target.variables["pc_hosts"], **settings}
-    added = shlex.join(word for item in settings.items() for word in ("-e", format_extra_var(*item)))
+    words = [word for item in settings.items() for word in ("-e", format_extra_var(*item))]
+    if host := target.variables.get("pc_hosts"):  # a confirmation must not reach the run's other clusters
+        words[:0] = ("-e", format_extra_var("pc_hosts", host)) if target.reads_pc_hosts else ("--limit", host)
+    added = shlex.join(words)
     return f"{REPEAT_INSTRUCTION} and add: {added}" if added else f"{REPEAT_INSTRUCTION}."
 
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 import dataclasses
 import re
 import typing as t
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import end_sentence
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.reasons import get_rule
@@ -73,6 +73,7 @@ NEEDS_NO_CHECK = ("destroy", "drill", "history", "monitoring", "pause", "status"
 ROLES_BEFORE_MEMBERS = ("storage", "config")
 RELEASE_OPERATIONS = ("broker", "deploy", "history", "rollback", "upgrade")
 READ_ONLY = ("history", "status")
+WARNING_CODE = re.compile(r"([a-z_]+): ")
 # pc_destroy returns one long line. On the screen, each sentence and each kept volume starts a row.
 DESTROY_ROW_END = re.compile(r"(?<=\.) |(?<=\),) ")
 
@@ -97,6 +98,8 @@ class PlaybookRun:
     screen_shown: bool = False  # the results' status screens, which have the warnings, were printed
     duration_seconds: float = 0.0
     role: str = ""  # the role that prints the summary
+    play_roles: Container[str] = ()  # all roles of a user's own play
+    are_warnings_printed: bool = False  # Ansible has shown the modules' ``warnings``, all for this host
 
     @property
     def completed_results(self) -> list[Result]:
@@ -244,18 +247,38 @@ def _format_warning_or_error(finding: str | Result, hint: str = "") -> str:
 
 
 def _describe_warnings(run: PlaybookRun, warnings: Sequence[str]) -> list[SummaryRow]:
-    """Return a row for each warning. Warnings that a status screen has shown are only counted."""
-    shown = {
+    """Return a row for each warning. Those that a status screen or Ansible has shown are only counted."""
+    results = run.completed_results
+    on_screen = {
         text
-        for result in run.completed_results
+        for result in results
         if run.screen_shown and result.get("screen")
         for text in _list_warnings({"concerns": result.get("concerns")})
     }
-    rows = [SummaryRow("Warning", text) for text in warnings if text not in shown and text != run.ambiguity]
-    if shown:
-        count = f"{len(shown)} warning{'s' * (len(shown) > 1)}"
-        rows.insert(0, SummaryRow("Warning", f"See the {count} above, after the table of members."))
-    return rows
+    printed = (
+        {
+            text
+            for result in results
+            if run.are_warnings_printed
+            for text in _list_warnings({"warnings": result.get("warnings")})
+        }
+        - on_screen
+        - {run.ambiguity}
+    )
+    codes = ", ".join(sorted({match[1] for text in printed if (match := WARNING_CODE.match(text))}))
+    references = {", after the table of members": on_screen, f" ({codes})" if codes else "": printed}
+    return [
+        *(
+            SummaryRow("Warning", f"See the {len(texts)} warning{'s' * (len(texts) > 1)} above{detail}.")
+            for detail, texts in references.items()
+            if texts
+        ),
+        *(
+            SummaryRow("Warning", text)
+            for text in warnings
+            if text not in {*on_screen, *printed, run.ambiguity}
+        ),
+    ]
 
 
 def _list_warnings(result: Result) -> list[str]:
@@ -387,7 +410,11 @@ def _suggest_next_step_after_success(
     state = result.get("state")
     if run.operation == "fleet":
         return _suggest_step_for_fleet(run, result)
+    if run.role in ROLES_BEFORE_MEMBERS and "statefulset" in run.play_roles:
+        return "", []
     if run.check_mode and run.operation not in READ_ONLY:
+        if not _has_changed(run.completed_results):
+            return "No action is needed.", []
         return "To apply the changes, run the playbook without check mode.", []
     if state == "planned":
         backup_id = (result.get("backup") or {}).get("id")
@@ -425,6 +452,8 @@ def _choose_advice_after_success(run: PlaybookRun, result: Result, warnings: Seq
         return "To list the remaining volumes and backups, run the backup playbook with pc_list_kept=true."
     if run.role in ROLES_BEFORE_MEMBERS:
         return "To create or update the members, run the role statefulset."
+    if run.role == "statefulset" and "broker" in run.play_roles:
+        return ""
     if broker_advice := _suggest_step_for_brokers(run, result, warnings):
         return broker_advice
     if run.operation in NEEDS_NO_CHECK:
@@ -443,11 +472,7 @@ def _suggest_step_for_fleet(run: PlaybookRun, result: Result) -> tuple[str, list
 
 def _suggest_step_after_backup(result: Result) -> str:
     if "listed" in result:
-        return (
-            "To delete any of the listed backups or volumes, run the backup playbook with pc_list_kept=false"
-            " and pc_delete_kept=NAMES. To make the members use some of the listed volumes again, run the"
-            " recover playbook with pc_volumes=NAMES. Separate the names with commas."
-        )
+        return _suggest_step_after_listing(result)
     if result.get("password_changed"):
         return (
             "Give the new password to everything else that uses the repository, and to any tool that writes"
@@ -459,6 +484,16 @@ def _suggest_step_after_backup(result: Result) -> str:
         return "Run the backup playbook with pc_backup_verify=true to create a usable backup."
     backup_id = result.get("id") or "latest"
     return f"To test that the backup can be restored, run the drill playbook with pc_backup_id={backup_id}."
+
+
+def _suggest_step_after_listing(result: Result) -> str:
+    if not result["listed"]:
+        return "No action is needed."
+    reuse = " To make the members use kept volumes again, run the recover playbook with pc_volumes=NAMES."
+    return (
+        "To delete any of these, run the backup playbook with pc_list_kept=false and pc_delete_kept=NAMES."
+        f"{reuse if result.get('kept_volumes') else ''} Separate the names with commas."
+    )
 
 
 def _suggest_step_for_brokers(run: PlaybookRun, result: Result, warnings: Sequence[str]) -> str:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Back up and report the result
   block:
-    - name: Copy the volumes, verify the copies, sign the manifest
+    - name: Create, list or delete backups
       robustmq.placement_center.pc_backup:
         open_storage: "{{ _backup_open_storage | default(false) }}"
         # make reference writes the remaining options of pc_backup.

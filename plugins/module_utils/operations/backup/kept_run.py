@@ -144,13 +144,20 @@ class _KeptStorage:
     def describe(self) -> Object:
         """Print the list, and return its keys of the module's result."""
         lines = list(map(self.describe_item, [*self.backups, *self.volumes]))
-        self._ctx.progress.log_changes(lines)
+        table = listing.format_backup_table(self.backups.values(), self._keys, self._ctx.kube.now())
+        self._ctx.progress.log_changes([*table, *map(self.describe_item, self.volumes)])
         if self.backups and not self._keys:
             self.warnings.append(
                 "Cannot verify the backups, because no signing key was found. Set pc_backup_signing_key_file."
             )
         summary = f"The cluster has {len(self.backups)} backup(s) and {len(self.volumes)} kept volume(s)."
-        return {"state": "done", "listed": lines, "summary": summary, "warnings": self.warnings}
+        return {
+            "state": "done",
+            "listed": lines,
+            "kept_volumes": list(self.volumes),
+            "summary": summary,
+            "warnings": self.warnings,
+        }
 
     def describe_item(self, name: str) -> str:
         """Return one line about a backup or a volume."""

@@ -158,7 +158,12 @@ def build_rollout_plan(
             }
         )
 
-    notes = format_write_rate_warning(observation.snapshot_behavior, costs.max_downtime_seconds)
+    snapshots = observation.snapshot_behavior
+    notes = (
+        []
+        if held_logs.is_confirmed(observation)
+        else format_write_rate_warning(snapshots, costs.max_downtime_seconds)
+    )
     notes += held_logs.describe_for_plan(observation)
     if costs.replay_ms >= LONG_REPLAY_MS:
         notes.append(

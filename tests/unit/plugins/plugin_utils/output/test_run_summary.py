@@ -117,7 +117,7 @@ def test_destroy_offers_to_list_the_volumes_that_remain():
 
 
 def test_delete_and_recover_commands_suggested_after_listing_kept_volumes_have_their_required_variables():
-    *_rows, deletion, recovery = summarize("backup", {"listed": []})
+    *_rows, deletion, recovery = summarize("backup", {"listed": ["volume pv-1"], "kept_volumes": ["pv-1"]})
     assert "-e pc_delete_kept=NAMES" in deletion.text and "-e pc_list_kept=false" in deletion.text
     assert "-e pc_volumes=NAMES" in recovery.text
 
@@ -242,3 +242,28 @@ def test_upgrade_summary_reports_no_message_loss_only_if_the_broker_counted_zero
 
 def test_run_summary_says_nothing_about_mqtt_message_loss_if_only_a_health_check_ran():
     assert not list_row_texts(summarize("deploy", {"broker_failed_writes": None}), "Messages")
+
+
+def test_warning_that_ansible_has_printed_is_only_named():
+    result = {"warnings": ["memory_low: Add memory."], "concerns": [{"code": "b", "message": "c"}]}
+    rows = summarize("upgrade", result, are_warnings_printed=True)
+    assert list_row_texts(rows, "Warning") == ["See the 1 warning above (memory_low).", "b: c"]
+
+
+@pytest.mark.parametrize("role", ["storage", "config", "statefulset"])
+def test_role_advises_no_step_that_its_play_takes_next(role):
+    result = {"changed": True, "broker": {"ports": {"engine": 1}}}
+    assert list_row_texts(summarize("deploy", result, role=role), "Next")
+    assert not list_row_texts(
+        summarize("deploy", result, role=role, play_roles=["statefulset", "broker"]), "Next"
+    )
+
+
+def test_check_mode_without_changes_advises_no_run():
+    assert list_row_texts(summarize("deploy", {"changed": False}, check_mode=True), "Next") == [
+        "No action is needed."
+    ]
+
+
+def test_list_without_kept_volumes_does_not_advise_recover():
+    assert list_playbooks(summarize("backup", {"listed": ["backup 1"], "kept_volumes": []})) == ["backup"]
