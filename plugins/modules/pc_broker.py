@@ -185,7 +185,7 @@ reason:
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.timing import STEP_TIMEOUT_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker.broker_names import (
     SERVICE_TYPES,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (

@@ -219,10 +219,12 @@ refusals:
 
 import typing as t
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.raft import (
+    MAX_LAG_SPEC,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     OBJECT_DEFAULTS_SPEC,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import MAX_LAG_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.stage_run import (
     stage_pod_template,

@@ -12,7 +12,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backups 
     key_files,
     manifests,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import managed_broker
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker import managed_broker
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.report import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.receipts import (
     parse_stored_receipt,

@@ -9,8 +9,10 @@ import copy
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.runtime import lifecycle
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker.managed_broker import (
+    Broker,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.image_facts import ImageFacts
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.rest import FIELD_MANAGER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate import agent_update
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.status import agents

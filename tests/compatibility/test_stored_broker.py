@@ -5,10 +5,10 @@
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backups import manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.untrusted import read_record
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker import (
     broker_names,
     managed_broker,
-    names,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.restore import journal
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records import state_annotations

@@ -14,14 +14,16 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
     history,
     members,
     names,
-    pvc_findings,
     views,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes import (
     data_annotations,
+    pvc_findings,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import disruption_budget
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.locking import (
+    disruption_budget,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.expand import plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.restore import (
     journal,

@@ -6,8 +6,10 @@ import copy
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.runtime import self_recovery
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker.managed_broker import (
+    Broker,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.image_facts import ImageFacts
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.verification import (
     build_verification_pod,
 )

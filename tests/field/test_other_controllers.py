@@ -6,10 +6,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    findings,
-    object_defaults,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import object_defaults
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import findings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     DisruptionBudget,
     Observation,

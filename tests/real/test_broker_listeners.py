@@ -9,7 +9,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker import (
     broker_names,
     certificate,
 )

@@ -25,7 +25,7 @@ from ansible_collections.robustmq.placement_center.plugins.doc_fragments import 
     cluster,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base import reasons
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import agent_status
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import agent_status
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import mover_output
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import connection, context
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import pod_diagnosis

@@ -12,7 +12,10 @@ import re
 
 import pytest
 import yaml
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation, report
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import (
+    evaluation,
+    report,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
     strip_backticks,

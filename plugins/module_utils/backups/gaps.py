@@ -8,7 +8,7 @@ from collections.abc import Collection
 
 from ..base.errors import end_sentence
 from ..base.redact import sanitize_line
-from ..cluster.broker_names import BROKER_ID
+from ..cluster.broker.broker_names import BROKER_ID
 from ..cluster.model import Reason
 from ..records.manifest import ON_BROKER, Manifest, ShardSummary
 from . import coverage

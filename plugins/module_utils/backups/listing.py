@@ -8,7 +8,7 @@ import typing as t
 from collections.abc import Iterable
 
 from ..base.wait import Waiter
-from ..cluster.report import align_columns, format_age
+from ..cluster.health.report import align_columns, format_age
 from ..copies.job_runner import JobRunner
 from ..copies.mover_options import build_data_mover_config
 from ..engine.context import ModuleContext

@@ -9,7 +9,7 @@ from collections.abc import Collection, Container
 from ..base.aliases import Object
 from ..base.errors import Refused
 from ..base.redact import sanitize_line
-from ..cluster.broker_names import BROKER_ID
+from ..cluster.broker.broker_names import BROKER_ID
 from ..cluster.model import Reason
 from ..k8s.storage import locations
 from ..k8s.storage.locations import NodeLabel

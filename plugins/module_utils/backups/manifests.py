@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 
 from ..base.aliases import Object
 from ..base.errors import Refused
-from ..cluster.broker_names import BrokerSettings
+from ..cluster.broker.broker_names import BrokerSettings
 from ..copies.jobs import DataMoverTask
 from ..k8s.storage.volume_specs import ReadySnapshot
 from ..records.manifest import Manifest, RestoreLayout, SavedBroker

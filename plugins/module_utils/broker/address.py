@@ -12,7 +12,7 @@ import typing as t
 from dataclasses import replace
 
 from ..base.errors import Forbidden, InvalidObject, Refused
-from ..cluster.broker_names import BROKER_ID, BrokerSettings
+from ..cluster.broker.broker_names import BROKER_ID, BrokerSettings
 from ..engine.context import ModuleContext
 from ..k8s.rbac import table
 from ..render import member_dns, member_services

@@ -6,15 +6,16 @@ from __future__ import annotations
 
 from ..base.aliases import Object, Options
 from ..base.errors import raise_first
-from ..cluster import broker_names, certificate_copy, sizing
-from ..cluster.broker_names import BrokerSettings
+from ..cluster.broker import broker_names
+from ..cluster.broker.broker_names import BrokerSettings
+from ..cluster.broker.managed_broker import Broker, read_broker
+from ..cluster.broker.server_files import ServerFiles
+from ..cluster.health import sizing
 from ..cluster.history import has_unfinished_rollout
-from ..cluster.managed_broker import Broker, read_broker
 from ..cluster.model import Reason
-from ..cluster.server_files import ServerFiles
 from ..copies.trial.run import ImageTrial
-from ..engine import message_placement
 from ..engine.context import ModuleContext
+from ..engine.messages import message_placement
 from ..engine.new_pods import capacity_check
 from ..engine.new_pods.image_digests import list_running_images
 from ..engine.new_pods.placeholders import check_requests_fit_on_a_node
@@ -29,6 +30,7 @@ from ..render.writes import apply_changes
 from ..server.mqtt_records import PUBLISHED_LOGIN
 from . import findings, plan
 from .address import plan_address
+from .listeners import certificate_copy
 from .listeners.services import plan_services
 from .members import Members
 from .messages import shared_subscriptions

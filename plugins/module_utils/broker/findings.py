@@ -8,13 +8,13 @@ from collections.abc import Sequence
 
 from ..base.aliases import Object
 from ..base.errors import PcError, Refused
-from ..cluster import broker_names
+from ..cluster.broker import broker_names
+from ..cluster.broker.managed_broker import Broker, find_managed_broker
 from ..cluster.history import check_unfinished_rollout, has_unfinished_rollout
-from ..cluster.managed_broker import Broker, find_managed_broker
 from ..cluster.model import Reason
 from ..cluster.names import COLD_REPLICAS_ANNOTATION
-from ..engine import message_placement
 from ..engine.context import ModuleContext
+from ..engine.messages import message_placement
 from ..k8s.objects import get_annotations
 from ..render.broker.config import list_missing_defaults
 from ..render.probes import has_raft_probes

@@ -11,10 +11,11 @@ from ..base.aliases import Object
 from ..base.errors import Refused
 from ..base.timing import STUCK_TIMEOUT_SECONDS
 from ..base.wait import StuckDetector, describe_wait_by_reasons, poll_until_timeout
-from ..cluster import evaluation, shard_loss
+from ..cluster.health import evaluation
 from ..cluster.image_facts import ImageFacts
 from ..cluster.model import Observation
 from ..cluster.observe import Observer
+from ..cluster.volumes import shard_loss
 from ..engine.context import ModuleContext
 from ..engine.observers import build_health_limits, create_observer
 from ..k8s.client import require_statefulset

@@ -7,11 +7,11 @@ from __future__ import annotations
 import abc
 
 from ..base.aliases import Object
-from ..cluster.moved_broker import raise_if_moved
 from ..engine.context import ModuleContext
-from ..engine.lock import raise_if_restore_unfinished
+from ..engine.locking.lock import raise_if_restore_unfinished
 from ..engine.operation import Operation, Plan
 from .members import Members, read_members
+from .runtime.moved_broker import raise_if_moved
 from .summary import show_steps
 from .users.user_store import UserStore, read_user_store
 

@@ -10,9 +10,9 @@ from dataclasses import replace
 
 from ..base.aliases import Object, Options
 from ..base.errors import Refused, raise_first
-from ..cluster import broker_names, broker_service, certificate, certificate_copy
-from ..cluster.broker_names import BROKER_ID, BrokerSettings, get_default_tls_secret, is_managed
-from ..cluster.managed_broker import Broker
+from ..cluster.broker import broker_names, broker_service, certificate
+from ..cluster.broker.broker_names import BROKER_ID, BrokerSettings, get_default_tls_secret, is_managed
+from ..cluster.broker.managed_broker import Broker
 from ..k8s.client import Kube
 from ..k8s.selectors import matches_selector
 from ..render import active_config, admin_credentials, network, preserved_settings
@@ -24,6 +24,7 @@ from ..render.writes import patch_object
 from ..server import toml, versions
 from ..server.command import split_command
 from ..server.mqtt_records import Login
+from .listeners import certificate_copy
 from .members import Members
 
 

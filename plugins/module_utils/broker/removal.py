@@ -7,13 +7,13 @@ from __future__ import annotations
 from ..base.aliases import Object
 from ..base.errors import Refused
 from ..base.wait import Waiter
-from ..cluster import broker_names, broker_service
-from ..cluster.broker_names import BROKER_ID, BROKER_LABEL, is_managed
-from ..cluster.managed_broker import find_managed_broker
+from ..cluster.broker import broker_names, broker_service
+from ..cluster.broker.broker_names import BROKER_ID, BROKER_LABEL, is_managed
+from ..cluster.broker.managed_broker import find_managed_broker
 from ..cluster.member_addresses import format_service_name
 from ..engine.clients import broker_pod
 from ..engine.context import ModuleContext
-from ..engine.pod_termination import wait_until_pods_are_gone
+from ..engine.pods.pod_termination import wait_until_pods_are_gone
 from ..engine.volumes.pvc_writes import PVC_KIND, delete_pvc
 from ..records.names import list_possible_broker_names
 from ..server import shards

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from ..base.aliases import Object
-from ..cluster import broker_names
+from ..cluster.broker import broker_names
 from ..engine.context import ModuleContext
 from ..render.broker import exposure
 from ..server.listeners import MQTT, MQTTS

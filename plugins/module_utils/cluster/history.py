@@ -12,7 +12,8 @@ from ..base.errors import BadInput, Refused
 from ..k8s.objects import get_owner_uids
 from ..server.profiles import Profile
 from ..server.versions import parse_image_tag
-from . import report, views
+from . import views
+from .health import report
 from .model import Reason
 from .names import FINISHED_ANNOTATION, STAGED_ANNOTATION, get_annotation
 

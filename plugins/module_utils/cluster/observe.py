@@ -24,15 +24,15 @@ from ..server.calls import RecordComparer
 from ..server.content import RecordComparison
 from ..server.metrics import ProbeResult, RaftGroupView
 from ..server.profiles import DEFAULT_SNAPSHOT_BEHAVIOR, INTERNAL_KEY_PREFIX, Profile
-from . import content, next_pod, node_search, scheduling
 from . import views as cluster_views
-from .agent_status import read_damaged_groups
-from .content import ComparableMembers
-from .held_logs import compute_room_by_group
+from .health import content
+from .health.agent_status import read_damaged_groups
+from .health.content import ComparableMembers
+from .health.held_logs import compute_room_by_group
+from .health.policy_reader import diagnose_silent_members
 from .members import find_member, find_orphaned_pods, predict_pod_revision
 from .model import Member, Observation, Pod, Pvc, PvcMount, Reason, StatefulSetView, VolumeUsage
-from .policy_reader import diagnose_silent_members
-from .pvc_holders import find_holders
+from .nodes import next_pod, node_search, scheduling
 from .related_objects import (
     CrashLogCache,
     NodeReader,
@@ -41,6 +41,7 @@ from .related_objects import (
     add_crash_log,
     get_value_unless_failed,
 )
+from .volumes.pvc_holders import find_holders
 
 SHORT_TIMEOUT_SECONDS = 1.0
 COMPARE_AUTO, COMPARE_FULL, COMPARE_OFF = "auto", "full", "off"

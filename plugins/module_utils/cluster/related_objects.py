@@ -23,10 +23,10 @@ from ..k8s.event_messages import get_event_timestamp
 from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..k8s.lookups import list_object_events
 from ..k8s.pod_diagnosis import CRASH_LOOP_BACKOFF
-from . import scheduling
 from . import views as cluster_views
 from .member_addresses import parse_statefulset_addresses
 from .model import Node, Pod, Reason, VolumeUsage
+from .nodes import scheduling
 
 T = t.TypeVar("T")
 

@@ -23,7 +23,7 @@ from ..k8s.selectors import matches_selector
 from ..server.command import list_duties
 from ..server.duties import LOG_HOLD, MEMBER_PROBES, RECORD_GUARD
 from ..server.profiles import Profile, find_server_container
-from . import planned_restart, volume_guard
+from .health import planned_restart
 from .model import DisruptionBudget, Event, Node, Pod, Pvc, PvcMount, Reason, StatefulSetView, VolumeUsage
 from .names import (
     EVICTIONS_BLOCKED_ANNOTATION,
@@ -32,6 +32,7 @@ from .names import (
     find_data_pvc_template,
     list_pvc_deletion_triggers,
 )
+from .volumes import volume_guard
 
 _VOLUME_STATS_FIELDS = ("capacityBytes", "availableBytes", "inodes", "inodesFree")
 

@@ -9,9 +9,9 @@ from collections.abc import Container, Mapping
 
 from ..base.aliases import Object
 from ..base.reasons import get_rule
-from ..cluster import content
+from ..cluster.health import content
+from ..cluster.health.raft import HealthLimits, get_leader_status_by_group, is_caught_up
 from ..cluster.model import Health, Member, Observation, Reason
-from ..cluster.raft import HealthLimits, get_leader_status_by_group, is_caught_up
 from ..records.manifest import RecordSummary
 from ..records.volumes import OpenedGroup
 from ..server.content import RecordComparison, RecordDigest

@@ -27,7 +27,7 @@ from ..base.reasons import get_hint, get_rule
 from ..base.run_guard import cleaning_up
 from ..base.wait import Waiter, describe_wait, wait_scope
 from ..cluster import names
-from ..engine.pending_pods import (
+from ..engine.pods.pending_pods import (
     FAILED_CREATE_REASON,
     RUNTIME_TIMEOUT_TEXTS,
     choose_pending_timeout,

@@ -20,10 +20,10 @@ from dataclasses import dataclass
 
 from ..base.aliases import Object
 from ..base.errors import Refused
-from ..cluster import scheduling
-from ..cluster.content import get_leader_log_indexes
+from ..cluster.health.content import get_leader_log_indexes
 from ..cluster.members import list_nodes_of_other_members
 from ..cluster.model import EvaluatedState, Member, Pod, Pvc
+from ..cluster.nodes import scheduling
 from ..k8s.rbac import table
 from ..k8s.storage.locations import build_affinity_for_nodes
 from ..records.state_annotations import ReplacementRecord

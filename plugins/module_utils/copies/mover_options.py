@@ -15,7 +15,7 @@ from ..base.aliases import Object
 from ..base.errors import BadInput, PcError
 from ..base.timing import STEP_TIMEOUT_SPEC
 from ..cluster import names, views
-from ..cluster.raft import MAX_LAG_SPEC
+from ..cluster.health.raft import MAX_LAG_SPEC
 from ..engine.context import ModuleContext
 from ..k8s.option_validation import validate_pinned_image, validate_resources
 from ..k8s.security import DEFAULT_RUN_AS_USER, build_helper_pod_security_context, get_openshift_project_uid

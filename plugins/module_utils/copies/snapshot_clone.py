@@ -19,11 +19,11 @@ from ..base.aliases import Log, Object
 from ..base.errors import Forbidden, PcError, Refused, TimedOut, Unreachable, end_sentence
 from ..base.run_guard import cleaning_up
 from ..base.wait import Waiter, describe_wait, wait_scope
-from ..cluster.content import get_leader_log_indexes
+from ..cluster.health.content import get_leader_log_indexes
 from ..cluster.model import EvaluatedState, Member, Pvc
 from ..cluster.names import SEED_KINDS, SEED_LABEL, find_data_pvc_template
+from ..cluster.nodes.scheduling import is_out_of_service
 from ..cluster.observe import Observer
-from ..cluster.scheduling import is_out_of_service
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.event_messages import format_relevant_event
 from ..k8s.lookups import list_object_events

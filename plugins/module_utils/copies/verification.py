@@ -16,13 +16,13 @@ from ..base.errors import InvalidObject, PcError, Refused, end_sentence
 from ..base.run_guard import cleaning_up, raise_if_run_must_stop, sleep
 from ..base.wait import Waiter, describe_wait, wait_scope
 from ..cluster import names, views
+from ..cluster.health.server_exit import explain_exit_by_log
 from ..cluster.model import Member
 from ..cluster.names import COPY_OF_LABEL, POD_INDEX_LABEL, find_data_pvc_template
 from ..cluster.nodes import spread
 from ..cluster.observe import Observer
-from ..cluster.server_exit import explain_exit_by_log
-from ..engine.helper_pods import StartTimeout, poll_pods
-from ..engine.pending_pods import choose_pending_timeout, explain_pending_pod
+from ..engine.pods.helper_pods import StartTimeout, poll_pods
+from ..engine.pods.pending_pods import choose_pending_timeout, explain_pending_pod
 from ..k8s.api_server_peers import add_current_sources, find_api_server_policy_peers
 from ..k8s.client import Kube, check_configmaps_and_secrets_exist
 from ..k8s.lookups import list_api_server_cidrs_if_allowed, list_object_events

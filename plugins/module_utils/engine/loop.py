@@ -25,14 +25,14 @@ from ..base.reasons import get_rule
 from ..base.run_guard import cleaning_up, sleep
 from ..base.timing import STABLE_SECONDS_SPEC, STEP_TIMEOUT_SPEC, STUCK_TIMEOUT_SPEC, Timing
 from ..base.wait import describe_wait_by_reasons, format_api_outage, observe_or_sleep_on_outage, wait_scope
+from ..cluster.health.raft import MAX_LAG_SPEC
 from ..cluster.model import Reason
-from ..cluster.raft import MAX_LAG_SPEC
-from . import receipts_and_events
 from .context import ModuleContext
-from .message_watch import FailedWriteWatch
+from .messages.message_watch import FailedWriteWatch
 from .model import Hold, Wait
 from .operation import Operation, Plan
-from .receipt import Receipt
+from .receipts import receipts_and_events
+from .receipts.receipt import Receipt
 
 # The module options of every operation that waits for members and writes a receipt.
 WAIT_SPEC: dict[str, t.Any] = {

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ..base.aliases import Object
-from ..cluster.evaluation import evaluate_health
+from ..cluster.health.evaluation import evaluate_health
 from ..cluster.model import Health, Observation
 from ..cluster.observe import COMPARE_OFF
 from ..cluster.volumes import member_count

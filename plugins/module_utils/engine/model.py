@@ -20,11 +20,11 @@ from dataclasses import dataclass, field, replace
 
 from ..base.reasons import get_rule
 from ..base.timing import STUCK_TIMEOUT_SECONDS
-from ..cluster.blocked_proxy import find_blocked_proxy_code
-from ..cluster.content import WriteRate, measure_write_rate
-from ..cluster.evaluation import find_persistent_problem_code
+from ..cluster.health.blocked_proxy import find_blocked_proxy_code
+from ..cluster.health.content import WriteRate, measure_write_rate
+from ..cluster.health.evaluation import find_persistent_problem_code
+from ..cluster.health.raft import get_leader_status_by_group
 from ..cluster.model import Health, Member, Observation, Reason
-from ..cluster.raft import get_leader_status_by_group
 
 MAX_PLAN_ATTEMPTS = 2  # how many times a plan may start, including the first time
 MAX_STALLED_WRITES = 50  # writes allowed without progress; a normal step needs only a few

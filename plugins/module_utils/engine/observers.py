@@ -7,8 +7,8 @@ from __future__ import annotations
 import typing as t
 
 from ..cluster import members
+from ..cluster.health.raft import HealthLimits
 from ..cluster.observe import Observer
-from ..cluster.raft import HealthLimits
 from ..server.profiles import Profile
 from .context import ModuleContext
 

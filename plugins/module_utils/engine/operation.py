@@ -10,10 +10,10 @@ import typing as t
 from ..base.aliases import Object, ReadOnlyDict
 from ..base.errors import BadInput, PcError, Refused
 from ..base.run_guard import cleaning_up, raise_if_run_must_stop
-from ..cluster.advice import BLOCKING_OPERATION_CODES
+from ..cluster.health.advice import BLOCKING_OPERATION_CODES
 from ..cluster.members import find_unfinished_offline_upgrade
 from .context import ModuleContext
-from .lock import (
+from .locking.lock import (
     SETTLE_SECONDS,
     ClusterLock,
     lift_inherited_block,

@@ -16,11 +16,13 @@ from dataclasses import dataclass
 from ..base.errors import end_sentence
 from ..base.reasons import get_rule
 from ..cluster import names
-from ..cluster.content import find_members_with_unverified_records, find_record_differences, has_all_records
-from ..cluster.evaluation import remove_health_problems
-from ..cluster.model import Health, Member, Observation, Reason
-from ..cluster.pvc_holders import explain_holders
-from ..cluster.raft import (
+from ..cluster.health.content import (
+    find_members_with_unverified_records,
+    find_record_differences,
+    has_all_records,
+)
+from ..cluster.health.evaluation import remove_health_problems
+from ..cluster.health.raft import (
     HealthLimits,
     compute_lag,
     get_leader_status_by_group,
@@ -28,6 +30,8 @@ from ..cluster.raft import (
     is_caught_up,
     is_following_leader,
 )
+from ..cluster.model import Health, Member, Observation, Reason
+from ..cluster.volumes.pvc_holders import explain_holders
 from ..records import state_annotations
 from ..server.metrics import RaftGroupView, has_quorum
 

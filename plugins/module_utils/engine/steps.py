@@ -16,10 +16,10 @@ from ..base.aliases import Object
 from ..base.reasons import get_rule
 from ..base.timing import Timing
 from ..cluster import members
-from ..cluster.evaluation import compute_max_lag
+from ..cluster.health.evaluation import compute_max_lag
+from ..cluster.health.raft import HealthLimits
 from ..cluster.model import Health, Observation, Reason, StatefulSetView
 from ..cluster.names import build_finalizer_removal_patch, is_terminating, set_first_ordinal_on_profile
-from ..cluster.raft import HealthLimits
 from ..k8s.objects import get_owner_uids
 from ..render.pod_specs import REVISION_LABEL
 from ..server.profiles import PROFILES, Profile

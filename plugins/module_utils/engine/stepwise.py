@@ -14,8 +14,9 @@ from ..base.reasons import get_rule
 from ..base.run_guard import sleep
 from ..base.timing import read_timing_options
 from ..base.wait import describe_wait_by_reasons, poll_until_timeout
-from ..cluster import content, history, members, views
-from ..cluster.evaluation import evaluate_health, remove_health_problems
+from ..cluster import history, members, views
+from ..cluster.health import content
+from ..cluster.health.evaluation import evaluate_health, remove_health_problems
 from ..cluster.model import Reason
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.statefulset_patch import patch_without_restart
@@ -24,14 +25,15 @@ from ..k8s.storage.volumes import patch_pv_after_owner_check
 from ..render import pod_specs
 from ..server import calls
 from ..server.profiles import Profile
-from . import message_watch, model, steps
+from . import model, steps
 from .context import ModuleContext
-from .lock import raise_if_restore_unfinished
+from .locking.lock import raise_if_restore_unfinished
 from .loop import Ending, Iteration, LoopOperation
+from .messages import message_watch
 from .model import Hold, Stability, Wait
 from .observers import build_health_limits, create_operation_observer
 from .operation import Plan
-from .receipt import Receipt
+from .receipts.receipt import Receipt
 from .steps import (
     PV_KIND,
     PVC_KIND,

@@ -9,9 +9,9 @@ volumes and tests the NetworkPolicy. This file has what a deployment would other
 from __future__ import annotations
 
 from ..base.aliases import Object, Options
-from ..cluster import sizing
+from ..cluster.broker.managed_broker import Broker
+from ..cluster.health import sizing
 from ..cluster.image_facts import ImageFacts
-from ..cluster.managed_broker import Broker
 from ..render import probes
 from ..server.command import has_agent, list_duties
 from ..server.duties import ENGINE_ROLE, SUBSCRIPTIONS

@@ -23,7 +23,7 @@ from dataclasses import dataclass, field
 from ..base.aliases import Object
 from ..base.errors import BadInput, Refused
 from ..base.reasons import get_hint
-from ..cluster.broker_names import get_login_secret_name
+from ..cluster.broker.broker_names import get_login_secret_name
 from ..cluster.names import ADMIN_HASH_LENGTH, get_admin_secret_name, is_admin_secret_copy
 from ..server import toml
 from ..server.mqtt_records import PUBLISHED_LOGIN, Login

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..base.aliases import Object
-from ..cluster.broker_names import BROKER_ID
+from ..cluster.broker.broker_names import BROKER_ID
 from ..cluster.names import JOIN_GUARD_PEER_ID
 from ..k8s.api_server_peers import find_api_server_policy_peers
 from ..server.defaults import ENGINE_PORT_KEY

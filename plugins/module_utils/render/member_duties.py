@@ -9,9 +9,9 @@ from collections.abc import Collection, Iterable
 from ..agent.settings import Settings as AgentSettings
 from ..base import errors
 from ..base.aliases import Object, Options
-from ..cluster import volume_guard
 from ..cluster.image_facts import ImageFacts
 from ..cluster.model import Reason
+from ..cluster.volumes import volume_guard
 from ..server import engine_role
 from ..server.command import has_agent, list_duties, remove_duties, split_command
 from ..server.defaults import Settings

@@ -10,8 +10,8 @@ from collections.abc import Collection, Iterable
 from ..base.aliases import Object
 from ..cluster.model import Pod
 from ..cluster.names import POD_INDEX_LABEL, POD_NAME_LABEL, ROLE_LABEL, SEED_LABEL
+from ..cluster.nodes.scheduling import REQUIRED_AFFINITY_FIELD
 from ..cluster.object_defaults import HELPER_POD_REQUESTS
-from ..cluster.scheduling import REQUIRED_AFFINITY_FIELD
 from ..k8s.objects import DISABLED_DNS_SETTINGS
 from ..k8s.selectors import matches_selector
 from ..records.names import format_pvc_name

@@ -14,7 +14,8 @@ from collections.abc import Mapping
 
 from ..base.aliases import Object, Options
 from ..base.options import ModuleOptions, StatefulSetOptions
-from ..cluster import object_defaults, sizing
+from ..cluster import object_defaults
+from ..cluster.health import sizing
 from ..cluster.names import (
     DEFAULT_PVC_TEMPLATE,
     FIRST_ORDINAL_ANNOTATION,

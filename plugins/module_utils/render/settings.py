@@ -13,8 +13,8 @@ from dataclasses import dataclass
 
 from ..base.errors import BadInput
 from ..base.options import ModuleOptions
+from ..cluster.health.sizing import MEMBER
 from ..cluster.names import build_selector_labels
-from ..cluster.sizing import MEMBER
 from ..k8s.option_validation import validate_pinned_image
 from ..records.names import format_pvc_name
 from ..server.profiles import Profile

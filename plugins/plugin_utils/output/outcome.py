@@ -10,7 +10,7 @@ import typing as t
 from collections.abc import Iterable, Mapping, Sequence
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.redact import sanitize_line
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipt import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipts.receipt import (
     format_receipt_filename,
 )
 

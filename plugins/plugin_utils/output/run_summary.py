@@ -12,10 +12,12 @@ from collections.abc import Container, Iterable, Mapping, Sequence
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import end_sentence
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.reasons import get_rule
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.redact import sanitize_line
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.warning_list import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.warning_list import (
     merge_by_code,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.message_risk import add_counts
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.messages.message_risk import (
+    add_counts,
+)
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import commands
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.outcome import find_last_state
 

@@ -8,7 +8,9 @@ import types
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.runtime import last_working
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker.managed_broker import (
+    Broker,
+)
 
 from tests.integration.broker.support import can_log_in, read_pod_uids
 from tests.integration.support.cluster import NAME

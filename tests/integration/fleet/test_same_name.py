@@ -12,8 +12,8 @@ from collections.abc import Callable, Iterator
 
 import pytest
 import urllib3
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipt import Receipt
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipts_and_events import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipts.receipt import Receipt
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipts.receipts_and_events import (
     save_receipt,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube

@@ -12,10 +12,10 @@ import subprocess
 import time
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.disruption_budget import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.locking.disruption_budget import (
     block_evictions_temporarily,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.lease import Lease
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.locking.lease import Lease
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
 

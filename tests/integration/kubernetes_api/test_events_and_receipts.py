@@ -9,9 +9,11 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import receipts_and_events
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipt import Receipt
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipts_and_events import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipts import (
+    receipts_and_events,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipts.receipt import Receipt
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipts.receipts_and_events import (
     list_stored_receipts,
     store_receipt_in_configmap,
 )

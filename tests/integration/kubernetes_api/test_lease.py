@@ -16,7 +16,7 @@ import typing as t
 import ansible_collections
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.lease import Lease
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.locking.lease import Lease
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 
 from tests.integration.support.access.api_proxy import faulty_api_proxy
@@ -29,7 +29,7 @@ import sys, time
 import ansible_collections
 ansible_collections.__path__ = sys.argv[2:]
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.lease import Lease
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.locking.lease import Lease
 with Lease(Kube({}), sys.argv[1], "placement-center", "upgrade"):
     print("held", flush=True)
     time.sleep(600)

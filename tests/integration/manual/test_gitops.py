@@ -9,7 +9,9 @@ import pathlib
 import shlex
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import disruption_budget
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.locking import (
+    disruption_budget,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 
 from tests.integration.membership.support import deploy_generation

@@ -15,7 +15,7 @@ import threading
 from collections.abc import Callable, Iterator
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.lease import Lease
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.locking.lease import Lease
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 
 from tests.integration.support.access import another_team, attacks

@@ -11,7 +11,9 @@ import time
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.write_probe import WriteProbe
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.clients.write_probe import (
+    WriteProbe,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 

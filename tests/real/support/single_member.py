@@ -4,7 +4,7 @@
 
 import os
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import sizing
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import sizing
 from ansible_collections.robustmq.placement_center.plugins.module_utils.render import config, settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import profiles, toml
 

@@ -17,10 +17,10 @@ import json
 import typing as t
 
 from ...base.aliases import Object
-from ...cluster import broker_service
-from ...cluster.broker_names import BrokerSettings
-from ...cluster.broker_service import EXTERNAL_LABEL, METADATA_FIELDS, NODE_PORTS_ANNOTATION
-from ...cluster.managed_broker import read_services
+from ...cluster.broker import broker_service
+from ...cluster.broker.broker_names import BrokerSettings
+from ...cluster.broker.broker_service import EXTERNAL_LABEL, METADATA_FIELDS, NODE_PORTS_ANNOTATION
+from ...cluster.broker.managed_broker import read_services
 from ...cluster.model import Reason
 from ...k8s.client import Kube
 from ...render.broker import exposure

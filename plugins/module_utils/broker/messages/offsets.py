@@ -16,7 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 from ...base.errors import Refused, Unreachable
 from ...base.run_guard import raise_if_run_must_stop
 from ...base.wait import describe_wait
-from ...cluster.broker_names import BROKER_ID, get_pod_name
+from ...cluster.broker.broker_names import BROKER_ID, get_pod_name
 from ...engine.context import ModuleContext
 from ...k8s.http.connections import MAX_POOL_CONNECTIONS
 from ...server import consumer_offsets

@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 
 from ...base.errors import Refused, Unreachable
 from ...engine.context import ModuleContext
-from ...engine.message_placement import has_duty
+from ...engine.messages.message_placement import has_duty
 from ...server import engine_role
 from ...server.engine_role import ROLE, SYSTEM_TOPICS
 from ...server.mqtt_records import TENANT, Topic

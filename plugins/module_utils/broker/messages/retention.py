@@ -9,7 +9,7 @@ import typing as t
 
 from ...base.errors import Refused
 from ...base.spelling.durations import SECONDS, convert_duration, format_seconds
-from ...cluster.managed_broker import Broker
+from ...cluster.broker.managed_broker import Broker
 from ...engine.context import ModuleContext
 from ...server import mqtt_records, retention
 from ...server.command import list_duties

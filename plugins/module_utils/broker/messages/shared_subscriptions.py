@@ -15,8 +15,8 @@ from collections.abc import Iterator
 from ...base.aliases import Object
 from ...base.errors import PcError, Refused
 from ...base.reasons import get_rule
-from ...cluster.broker_names import BROKER_ID
-from ...cluster.managed_broker import find_managed_broker
+from ...cluster.broker.broker_names import BROKER_ID
+from ...cluster.broker.managed_broker import find_managed_broker
 from ...cluster.model import Reason
 from ...engine.context import ModuleContext
 from ...engine.operation import run_operation

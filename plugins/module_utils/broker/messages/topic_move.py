@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from ...base.aliases import Object
 from ...base.errors import Refused
-from ...cluster.managed_broker import request_restart
+from ...cluster.broker.managed_broker import request_restart
 from ...copies.seed_options import parse_discard_messages_option
-from ...engine import message_placement
+from ...engine.messages import message_placement
 from ...server.shards import PROBE_TOPICS, format_topics
 from ..members import Members
 from ..operation import BrokerOperation

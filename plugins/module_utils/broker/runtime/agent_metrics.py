@@ -8,8 +8,8 @@ import re
 import typing as t
 
 from ...agent.settings import METRICS_PATH, PORT
-from ...cluster.broker_names import get_pod_name
-from ...cluster.managed_broker import Broker
+from ...cluster.broker.broker_names import get_pod_name
+from ...cluster.broker.managed_broker import Broker
 from ...k8s.client import Kube
 from ...server.command import has_agent
 from ...server.duties import FAILED_TOPICS

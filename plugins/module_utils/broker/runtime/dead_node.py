@@ -10,18 +10,18 @@ import time
 from ...base.aliases import Object
 from ...base.errors import Conflict, Refused, TimedOut
 from ...base.wait import describe_wait
-from ...cluster import node_search, views
-from ...cluster.broker_names import CONTAINER, get_pod_name
-from ...cluster.broker_outage import read_volume
-from ...cluster.managed_broker import Broker, read_settings
-from ...cluster.nodes import power_off
-from ...cluster.scheduling import is_kubelet_silent, is_out_of_service
+from ...cluster import views
+from ...cluster.broker.broker_names import CONTAINER, get_pod_name
+from ...cluster.broker.managed_broker import Broker, read_settings
+from ...cluster.nodes import node_search, power_off
+from ...cluster.nodes.scheduling import is_kubelet_silent, is_out_of_service
 from ...engine.context import ModuleContext
 from ...engine.observers import create_observer
 from ...render.broker import exposure
 from ...server import calls
 from ...server.listeners import parse_pod_ports
 from ...server.metrics import ProbeResult
+from .broker_outage import read_volume
 from .pod import POLL_SECONDS, require_broker
 
 REQUEST_TIMEOUT_SECONDS = 2.0

@@ -9,7 +9,7 @@ also compares the consumer offsets with the volume, which saves the start withou
 from __future__ import annotations
 
 from ...base.aliases import Object
-from ...cluster.broker_names import CONTAINER
+from ...cluster.broker.broker_names import CONTAINER
 from ...render.probes import list_agent_probes
 from ...server import calls
 from ...server.broker_volume import BROKER_ID, HELD, HOLD_KEY, SECOND_OFFSET_GROUP, START_KEY

@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable
 from ...backups.freshness import check_recent_backup
 from ...base.aliases import Object
 from ...base.errors import Refused, raise_first
-from ...cluster.managed_broker import Broker
+from ...cluster.broker.managed_broker import Broker
 from ...copies.trial import rules
 from ...copies.trial.records import save_records
 from ...copies.trial.run import ImageTrial

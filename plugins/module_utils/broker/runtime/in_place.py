@@ -21,11 +21,11 @@ from ...base.errors import Conflict, Forbidden, InvalidObject, TimedOut, end_sen
 from ...base.timing import STUCK_TIMEOUT_SECONDS
 from ...base.wait import describe_wait
 from ...cluster import history
-from ...cluster.broker_names import RESIZE_ANNOTATION, get_pod_name
-from ...cluster.managed_broker import Broker, patch_statefulset
-from ...engine import image_switch, resize_rules
+from ...cluster.broker.broker_names import RESIZE_ANNOTATION, get_pod_name
+from ...cluster.broker.managed_broker import Broker, patch_statefulset
 from ...engine.context import ModuleContext
-from ...engine.pod_resize import cancel_resize, explain_why_pods_cannot_resize, request_resize
+from ...engine.restarts import image_switch, resize_rules
+from ...engine.restarts.pod_resize import cancel_resize, explain_why_pods_cannot_resize, request_resize
 from ...k8s.preconditions import write_unless_edited
 from ...render.changes import ObjectChange
 from ...render.pod_specs import REVISION_LABEL

@@ -18,9 +18,15 @@ from functools import partial
 
 from ...base.aliases import Object
 from ...base.errors import Conflict, InvalidObject
-from ...cluster.broker_names import BROKER_LABEL, CONFIG_FILE, CONTAINER, MEMBERS_ANNOTATION, is_managed
-from ...cluster.managed_broker import Broker, get_secret_of_volume, patch_statefulset
-from ...cluster.server_files import ServerFiles, encode
+from ...cluster.broker.broker_names import (
+    BROKER_LABEL,
+    CONFIG_FILE,
+    CONTAINER,
+    MEMBERS_ANNOTATION,
+    is_managed,
+)
+from ...cluster.broker.managed_broker import Broker, get_secret_of_volume, patch_statefulset
+from ...cluster.broker.server_files import ServerFiles, encode
 from ...engine.context import ModuleContext
 from ...k8s.objects import build_merge_patch
 from ...k8s.preconditions import write_unless_edited

@@ -18,25 +18,26 @@ from ...base.aliases import Object
 from ...base.errors import PcError, Refused, end_sentence, raise_first
 from ...base.run_guard import cleaning_up, raise_if_run_must_stop
 from ...base.wait import Waiter
-from ...cluster import broker_names, sizing, views
-from ...cluster.broker_names import BROKER_ID, CONTAINER, OFFSETS_ANNOTATION, RESTART_ANNOTATION
-from ...cluster.managed_broker import (
+from ...cluster import views
+from ...cluster.broker import broker_names
+from ...cluster.broker.broker_names import BROKER_ID, CONTAINER, OFFSETS_ANNOTATION, RESTART_ANNOTATION
+from ...cluster.broker.managed_broker import (
     Broker,
     find_managed_broker,
     patch_statefulset,
     read_broker,
     request_restart,
 )
-from ...cluster.moved_broker import raise_if_moved
-from ...cluster.server_exit import MEMORY_HINT
-from ...cluster.server_files import ServerFiles
-from ...engine import message_placement
+from ...cluster.broker.server_files import ServerFiles
+from ...cluster.health import sizing
+from ...cluster.health.server_exit import MEMORY_HINT
 from ...engine.context import ModuleContext
-from ...engine.image_switch import get_image
+from ...engine.messages import message_placement
 from ...engine.new_pods.new_pod_check import NewPodCheck, ServerPods
 from ...engine.new_pods.placeholders import FitCheck
 from ...engine.operation import run_operation
-from ...engine.pod_termination import wait_until_pods_are_gone
+from ...engine.pods.pod_termination import wait_until_pods_are_gone
+from ...engine.restarts.image_switch import get_image
 from ...engine.volumes import broker_pvc_act
 from ...engine.volumes.reclaim_policy import retain_volumes
 from ...k8s.client import Kube
@@ -52,6 +53,7 @@ from ..storage import volume
 from ..storage.growth_rules import build_size_record
 from ..users.user_store import read_user_store
 from . import hold, in_place, last_working, outages, pod
+from .moved_broker import raise_if_moved
 
 
 class PreparedStart(t.NamedTuple):

@@ -10,12 +10,12 @@ from __future__ import annotations
 from ...base.aliases import Object
 from ...base.timestamps import parse_timestamp
 from ...base.untrusted import try_parse_record
-from ...cluster.broker_names import CONTAINER, STOPPED_ANNOTATION, get_pod_name
-from ...cluster.managed_broker import Broker
-from ...engine import receipts_and_events
+from ...cluster.broker.broker_names import CONTAINER, STOPPED_ANNOTATION, get_pod_name
+from ...cluster.broker.managed_broker import Broker
 from ...engine.context import ModuleContext
 from ...engine.loop import Ending, save_receipt_and_event
-from ...engine.receipt import Receipt
+from ...engine.receipts import receipts_and_events
+from ...engine.receipts.receipt import Receipt
 from ...k8s.objects import get_condition
 from ...records.annotations import BrokerStop
 from ...records.formats import serialize_record

@@ -12,15 +12,17 @@ from ...base.aliases import Object
 from ...base.errors import Conflict, Refused, end_sentence
 from ...base.timing import STUCK_TIMEOUT_SECONDS
 from ...base.wait import describe_wait
-from ...cluster import broker_names, broker_outage, sizing, views
-from ...cluster.broker_names import CONTAINER, RESTART_ANNOTATION
-from ...cluster.managed_broker import Broker, find_managed_broker, patch_statefulset, read_broker
-from ...cluster.server_exit import LOG_IN_STATUS, MEMORY_HINT, explain_exit
-from ...engine import helper_pods
+from ...cluster import views
+from ...cluster.broker import broker_names
+from ...cluster.broker.broker_names import CONTAINER, RESTART_ANNOTATION
+from ...cluster.broker.managed_broker import Broker, find_managed_broker, patch_statefulset, read_broker
+from ...cluster.health import sizing
+from ...cluster.health.server_exit import LOG_IN_STATUS, MEMORY_HINT, explain_exit
 from ...engine.context import ModuleContext
-from ...engine.message_placement import read_broker_config
+from ...engine.messages.message_placement import read_broker_config
 from ...engine.new_pods.placeholders import AUTOSCALER_REACTION_SECONDS
-from ...engine.pending_pods import choose_pending_timeout
+from ...engine.pods import helper_pods
+from ...engine.pods.pending_pods import choose_pending_timeout
 from ...k8s.client import Kube
 from ...k8s.event_messages import format_relevant_event
 from ...k8s.lookups import list_object_events
@@ -30,7 +32,7 @@ from ...server.command import list_duties
 from ...server.profiles import find_server_container
 from ..members import Members
 from ..storage.volume import raise_if_lost
-from . import last_working, self_recovery
+from . import broker_outage, last_working, self_recovery
 
 POLL_SECONDS = 0.5
 # The server opens its first port before it loads the key, and a busy kubelet reports an exit late.

@@ -10,11 +10,11 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ...base.errors import Refused
-from ...cluster import certificate
-from ...cluster.broker_names import DIGEST_ANNOTATION, is_managed
-from ...cluster.managed_broker import Broker
-from ...cluster.server_exit import MEMORY_HINT
-from ...cluster.server_files import ServerFiles
+from ...cluster.broker import certificate
+from ...cluster.broker.broker_names import DIGEST_ANNOTATION, is_managed
+from ...cluster.broker.managed_broker import Broker
+from ...cluster.broker.server_files import ServerFiles
+from ...cluster.health.server_exit import MEMORY_HINT
 from ...engine.context import ModuleContext
 from ...k8s.pod_diagnosis import OOM_KILLED
 from ...render import agent

@@ -9,10 +9,10 @@ from __future__ import annotations
 
 from ...agent.settings import ALIVE_PATH, LAST_WORKING_DIR, PROFILE, STARTED_PATH, Settings
 from ...base.aliases import Object
-from ...cluster.broker_names import CONTAINER, PERMIT_FILE
+from ...cluster.broker.broker_names import CONTAINER, PERMIT_FILE
 from ...cluster.image_facts import ImageFacts
+from ...cluster.nodes.scheduling import HOSTNAME_LABEL
 from ...cluster.nodes.spread import build_preferred_anti_affinity
-from ...cluster.scheduling import HOSTNAME_LABEL
 from ...render import agent, probes
 from ...server.command import find_script_probes
 from ...server.duties import BROKER_DUTIES, BROKER_PROBE, VOLUME_GUARD

@@ -10,14 +10,14 @@ from dataclasses import replace
 from ...agent.settings import Settings
 from ...base.aliases import Object
 from ...base.errors import InvalidObject, Refused, end_sentence
-from ...cluster.broker_names import CONTAINER
-from ...cluster.managed_broker import Broker
-from ...cluster.server_exit import explain_exit
-from ...cluster.server_files import ServerFiles
+from ...cluster.broker.broker_names import CONTAINER
+from ...cluster.broker.managed_broker import Broker
+from ...cluster.broker.server_files import ServerFiles
+from ...cluster.health.server_exit import explain_exit
 from ...copies.trial import objects
-from ...engine import helper_pods
 from ...engine.context import ModuleContext
-from ...engine.pending_pods import has_image_error
+from ...engine.pods import helper_pods
+from ...engine.pods.pending_pods import has_image_error
 from ...k8s.objects import get_container_status, get_true_condition_types
 from ...k8s.quantities import parse_quantity
 from ...render import agent, pod_specs

@@ -14,11 +14,10 @@ from dataclasses import replace
 
 from ...base.errors import Refused, retry_on_conflict
 from ...base.wait import describe_wait
-from ...cluster import pvc_findings
-from ...cluster.broker_names import get_pod_name, get_pvc_name
-from ...cluster.managed_broker import Broker, patch_statefulset
+from ...cluster.broker.broker_names import get_pod_name, get_pvc_name
+from ...cluster.broker.managed_broker import Broker, patch_statefulset
 from ...cluster.model import Pvc
-from ...cluster.volumes import broker_pvc
+from ...cluster.volumes import broker_pvc, pvc_findings
 from ...cluster.volumes.findings import explain_not_expandable
 from ...cluster.volumes.observe import find_relevant_event_time
 from ...engine.context import ModuleContext

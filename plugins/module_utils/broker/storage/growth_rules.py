@@ -10,9 +10,9 @@ from __future__ import annotations
 import enum
 
 from ...base.aliases import Object
-from ...cluster import pvc_findings
-from ...cluster.broker_names import SIZE_ANNOTATION
+from ...cluster.broker.broker_names import SIZE_ANNOTATION
 from ...cluster.model import Pvc, VolumeUsage
+from ...cluster.volumes import pvc_findings
 from ...k8s.quantities import parse_quantity
 
 FULL_PERCENT = 90  # of the PVC's size; the file system needs part of the rest for itself

@@ -12,9 +12,8 @@ from ...base.aliases import Object
 from ...base.errors import Refused, raise_first, retry_on_conflict
 from ...base.wait import describe_wait
 from ...cluster import names
-from ...cluster.broker_names import BROKER_ID, BROKER_LABEL, PERMIT_FILE, get_pvc_name, is_managed
-from ...cluster.broker_outage import explain_unusable_volume
-from ...cluster.managed_broker import Broker, read_pvc
+from ...cluster.broker.broker_names import BROKER_ID, BROKER_LABEL, PERMIT_FILE, get_pvc_name, is_managed
+from ...cluster.broker.managed_broker import Broker, read_pvc
 from ...cluster.model import Reason
 from ...cluster.volumes import used_together
 from ...cluster.volumes.broker_pvc import report_loss
@@ -36,6 +35,7 @@ from ...render import leftover_volumes
 from ...server.shards import format_topics
 from ..members import Members
 from ..messages.topics import list_topics_stored_only_on
+from ..runtime.broker_outage import explain_unusable_volume
 
 POLL_SECONDS = 0.5
 

@@ -15,7 +15,7 @@ from urllib.parse import urlencode
 
 from ...base.errors import PcError
 from ...base.untrusted import read_record, try_parse_record
-from ...cluster.broker_names import get_pod_name
+from ...cluster.broker.broker_names import get_pod_name
 from ...k8s.http.pod_request import PodRequest, PortForwardUnavailable
 from ...server.mqtt_records import TENANT
 from ..members import Members

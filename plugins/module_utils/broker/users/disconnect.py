@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from ...cluster.managed_broker import find_managed_broker
+from ...cluster.broker.managed_broker import find_managed_broker
 from ...engine.context import ModuleContext
 from ..members import Members
 from ..runtime import lifecycle

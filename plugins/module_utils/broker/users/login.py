@@ -9,7 +9,7 @@ import typing as t
 
 from ...base.aliases import Object
 from ...base.errors import Refused
-from ...cluster.broker_names import get_login_secret_name
+from ...cluster.broker.broker_names import get_login_secret_name
 from ...engine.context import ModuleContext
 from ...render import admin_credentials
 from ...server.mqtt_records import PUBLISHED_LOGIN, Login

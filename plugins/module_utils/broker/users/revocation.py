@@ -14,8 +14,8 @@ from collections.abc import Collection, Iterator
 
 from ...base.run_guard import sleep
 from ...base.wait import describe_wait
-from ...cluster.broker_names import RESTART_ANNOTATION
-from ...cluster.managed_broker import Broker, find_managed_broker, patch_statefulset, request_restart
+from ...cluster.broker.broker_names import RESTART_ANNOTATION
+from ...cluster.broker.managed_broker import Broker, find_managed_broker, patch_statefulset, request_restart
 from ...engine.context import ModuleContext
 from ...server.mqtt_records import TENANT
 from ...server.shards import format_topics

@@ -11,7 +11,7 @@ from functools import partial
 
 from ...base.aliases import Object
 from ...base.errors import Refused, report_changed_on_error
-from ...cluster.broker_names import get_login_secret_name
+from ...cluster.broker.broker_names import get_login_secret_name
 from ...engine.context import ModuleContext
 from ...k8s.preconditions import write_unless_edited
 from ...records.mqtt import Ledger, Users, decode_ledger, encode_ledger

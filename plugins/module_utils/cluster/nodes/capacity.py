@@ -12,7 +12,7 @@ from fractions import Fraction
 from ...base.aliases import Object
 from ...k8s.pod_resources import Amounts, sum_resources
 from ...k8s.quantities import format_quantity, parse_quantity
-from .. import sizing
+from ..health import sizing
 from ..model import Reason
 
 UNITS = {"cpu": Fraction(1, 1000), "memory": Fraction(sizing.MIB)}  # the resources that are checked

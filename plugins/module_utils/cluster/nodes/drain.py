@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 
 from ...base.aliases import Object
 from ...base.errors import Refused
-from .. import scheduling
+from . import scheduling
 
 MAX_NODE_NAMES_SHOWN = 3  # per line of output
 

@@ -13,8 +13,9 @@ from ...base.errors import Refused
 from ...k8s.objects import get_true_condition_types
 from ...k8s.pod_resources import Amounts, copy_with_actual_resources, sum_resources
 from ...k8s.quantities import parse_quantity
-from .. import scheduling, sizing
-from ..scheduling import REQUIRED_AFFINITY_FIELD
+from ..health import sizing
+from . import scheduling
+from .scheduling import REQUIRED_AFFINITY_FIELD
 
 
 class Successor(t.NamedTuple):

@@ -10,10 +10,10 @@ from collections.abc import Collection, Iterable, Mapping
 from ...base.aliases import Object
 from ...base.errors import PcError, call_or_return_failure
 from ...k8s.client import Kube
-from .. import node_search, views
+from .. import views
 from ..model import Observation, Reason
 from ..related_objects import get_value_unless_failed
-from . import outage
+from . import node_search, outage
 from .drain import NodeLayout
 
 

@@ -11,10 +11,10 @@ from ...base.aliases import Object
 from ...base.errors import Refused
 from ...server.metrics import has_quorum
 from ...server.shards import format_topics
-from .. import scheduling, shard_loss
 from ..model import Health, Observation, Reason
-from ..shard_loss import NO_SHARDS, ShardPlacement
-from . import drain, spread
+from ..volumes import shard_loss
+from ..volumes.shard_loss import NO_SHARDS, ShardPlacement
+from . import drain, scheduling, spread
 from .drain import MemberMove, NodeLayout
 
 

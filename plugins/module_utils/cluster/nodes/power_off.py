@@ -15,7 +15,7 @@ from collections.abc import Collection, Iterable
 from ...base.aliases import Object
 from ...server.metrics import ProbeResult
 from ..model import Member, Pod, Reason
-from ..scheduling import (
+from .scheduling import (
     OUT_OF_SERVICE_TAINT,
     can_mount_volume,
     is_kubelet_silent,

@@ -12,8 +12,8 @@ import itertools
 from collections.abc import Iterable, Mapping, Sequence
 
 from ...base.aliases import Object
-from .. import scheduling
-from ..scheduling import HOSTNAME_LABEL, ZONE_LABEL
+from . import scheduling
+from .scheduling import HOSTNAME_LABEL, ZONE_LABEL
 
 SCHEDULE_ANYWAY, DO_NOT_SCHEDULE = "ScheduleAnyway", "DoNotSchedule"
 PREFERRED_AFFINITY_KEY = "preferredDuringSchedulingIgnoredDuringExecution"

@@ -10,9 +10,11 @@ from dataclasses import replace
 from ...base.aliases import Object
 from ...k8s.quantities import format_quantity, parse_quantity
 from ...records.names import list_possible_broker_names
-from .. import broker_names, names, pvc_findings
-from ..broker_names import BROKER_LABEL, is_managed
+from .. import names
+from ..broker import broker_names
+from ..broker.broker_names import BROKER_LABEL, is_managed
 from ..model import Pvc, Reason
+from . import pvc_findings
 from .findings import PvcFindings, evaluate_pvcs
 from .member_pvcs import build_member_pvc
 from .model import StorageObservation

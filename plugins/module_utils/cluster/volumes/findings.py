@@ -12,10 +12,10 @@ from dataclasses import dataclass
 
 from ...k8s.quantities import parse_quantity
 from ...records.names import format_pvc_name
-from .. import names, pvc_findings
+from .. import names
 from ..model import Pvc, PvcMount, Reason
-from ..pvc_findings import build_pvc_finding
 from ..views import list_other_pods_writing_to_pvc
+from . import pvc_findings
 from .model import (
     PersistentVolumeView,
     PvcTemplate,
@@ -26,6 +26,7 @@ from .model import (
     find_storage_class,
     find_volume,
 )
+from .pvc_findings import build_pvc_finding
 
 
 @dataclass(frozen=True)

@@ -11,7 +11,8 @@ from ...base.aliases import Object
 from ...base.untrusted import try_parse_record
 from ...records.annotations import RetainedVolume
 from ...records.formats import serialize_record
-from .. import broker_names, names
+from .. import names
+from ..broker import broker_names
 from . import used_together
 from .model import parse_persistent_volume
 

@@ -19,7 +19,6 @@ from ...k8s.http.connections import MAX_POOL_CONNECTIONS
 from ...k8s.objects import get_desired_ordinals
 from ..model import Pvc, PvcMount, Reason, VolumeUsage
 from ..names import find_data_pvc_template, list_pvc_deletion_triggers, parse_pvc_ordinal
-from ..pvc_findings import check_pvc_resize_finished
 from ..views import (
     HOST_PATH_HAS_NO_STATS,
     find_owned_pods,
@@ -38,6 +37,7 @@ from .model import (
     parse_persistent_volume,
     parse_storage_class,
 )
+from .pvc_findings import check_pvc_resize_finished
 
 T = t.TypeVar("T")
 

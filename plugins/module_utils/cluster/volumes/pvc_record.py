@@ -13,9 +13,10 @@ from collections.abc import Collection, Iterable, Mapping
 
 from ...records.annotations import PvcBinding
 from ...server.shards import format_topics
-from .. import content, pvc_findings, shard_loss
+from ..health import content
 from ..model import Health, Observation, Pvc, Reason, StatefulSetView
-from ..shard_loss import MessageLoss
+from . import pvc_findings, shard_loss
+from .shard_loss import MessageLoss
 
 UNKNOWN_PVC_CODE = "claim_unknown"
 

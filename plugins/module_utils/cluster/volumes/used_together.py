@@ -15,8 +15,8 @@ from ...base.aliases import Object
 from ...k8s.objects import get_annotations
 from ...records.annotations import PvcBinding
 from .. import names
-from ..pvc_findings import build_pvc_bindings_annotation, parse_pvc_bindings_annotation
 from .model import parse_persistent_volume
+from .pvc_findings import build_pvc_bindings_annotation, parse_pvc_bindings_annotation
 
 PROVISIONED_ANNOTATION = "pv.kubernetes.io/provisioned-by"
 

@@ -7,7 +7,7 @@ No agent runs here, so a failure is the server's own.
 
 from __future__ import annotations
 
-from ...cluster.broker_names import BROKER_ID
+from ...cluster.broker.broker_names import BROKER_ID
 from ...cluster.image_facts import ROLLBACK, TOGETHER, UPGRADE
 from . import samples
 from .samples import Sample

@@ -14,7 +14,7 @@ from functools import partial
 from ...agent.settings import ALIVE_PATH, METRICS_PATH, PORT, READY_PATH, STARTED_PATH, STATUS_PATH, Settings
 from ...base.aliases import Object
 from ...base.errors import Unreachable
-from ...cluster.broker_names import BROKER_ID
+from ...cluster.broker.broker_names import BROKER_ID
 from ...render.probes import build_agent_handler
 from ...server import calls, engine_reads, engine_role, protocol, retention, shards
 from ...server.broker_volume import START_KEY

@@ -8,9 +8,9 @@ import typing as t
 from collections.abc import Mapping
 
 from ...base.aliases import Object
-from ...cluster.broker_names import BROKER_ID
-from ...cluster.server_files import TLS_DIR
-from ...cluster.sizing import ALLOCATOR_ENV
+from ...cluster.broker.broker_names import BROKER_ID
+from ...cluster.broker.server_files import TLS_DIR
+from ...cluster.health.sizing import ALLOCATOR_ENV
 from ...server import defaults, toml
 from ...server.listeners import MQTT
 from ...server.mqtt_records import Login

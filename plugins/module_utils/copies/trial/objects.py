@@ -5,10 +5,10 @@
 from __future__ import annotations
 
 from ...base.aliases import Object
-from ...cluster.broker_names import CONTAINER
+from ...cluster.broker.broker_names import CONTAINER
+from ...cluster.broker.server_files import TLS_DIR, ServerFiles, encode
+from ...cluster.health.server_exit import LOG_IN_STATUS
 from ...cluster.names import ROLE_LABEL, SEED_LABEL, TRIAL_ROLE
-from ...cluster.server_exit import LOG_IN_STATUS
-from ...cluster.server_files import TLS_DIR, ServerFiles, encode
 from ...render import pod_specs
 from ...server import toml
 from ...server.profiles import Profile

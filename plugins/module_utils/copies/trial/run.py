@@ -12,9 +12,9 @@ from ...base.aliases import Object
 from ...base.errors import InvalidObject, Refused, end_sentence
 from ...base.wait import Waiter
 from ...cluster.image_facts import TOGETHER, UPGRADE, ImageFacts
-from ...engine import helper_pods
 from ...engine.context import ModuleContext
 from ...engine.new_pods.image_digests import inspect_image
+from ...engine.pods import helper_pods
 from ...records.annotations import TrialRecord
 from ...render import agent_code
 from ...server.duties import BROKER_DUTIES, LOG_HOLD, LOST_WRITES, MEMBER_DUTIES

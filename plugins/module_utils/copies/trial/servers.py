@@ -19,16 +19,16 @@ from ...agent.settings import Settings
 from ...base.aliases import Object
 from ...base.errors import Refused, Unreachable
 from ...base.wait import Waiter, describe_wait
-from ...cluster import certificate
-from ...cluster.broker_names import BROKER_ID, CONTAINER
+from ...cluster.broker import certificate
+from ...cluster.broker.broker_names import BROKER_ID, CONTAINER
+from ...cluster.broker.server_files import ServerFiles, encode
+from ...cluster.health.server_exit import explain_exit
 from ...cluster.names import JOIN_GUARD_PEER_ID
-from ...cluster.server_exit import explain_exit
-from ...cluster.server_files import ServerFiles, encode
-from ...engine import helper_pods
 from ...engine.clients.model import BrokerLogin, ProbeDisconnected, ProbeFailure
 from ...engine.clients.mqtt_connection import HAS_PAHO, MqttConnection
 from ...engine.new_pods.image_digests import get_image_reference
-from ...engine.pending_pods import has_ended, has_image_error
+from ...engine.pods import helper_pods
+from ...engine.pods.pending_pods import has_ended, has_image_error
 from ...k8s.client import Kube
 from ...k8s.objects import get_container_status
 from ...k8s.pod_diagnosis import OOM_KILLED

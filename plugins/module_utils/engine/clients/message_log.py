@@ -8,7 +8,7 @@ import itertools
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 
-from ..write_probe_log import TimeSpan, count_seconds_covered_by_time_spans, merge_overlapping_time_spans
+from .write_probe_log import TimeSpan, count_seconds_covered_by_time_spans, merge_overlapping_time_spans
 
 # Messages do not flow if the newest delivered message is this much older than the publish interval.
 MAX_MESSAGE_AGE_SECONDS = 10.0

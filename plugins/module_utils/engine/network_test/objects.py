@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Container, Sequence
 
 from ...base.aliases import Object
-from ...cluster import sizing
+from ...cluster.health import sizing
+from ...cluster.health.server_exit import LOG_IN_STATUS
 from ...cluster.names import KEY_PREFIX
-from ...cluster.server_exit import LOG_IN_STATUS
 from ...render import pod_specs
 from ...render.config import render_logger_config
 from ...server import toml

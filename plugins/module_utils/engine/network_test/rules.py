@@ -18,7 +18,7 @@ from ...k8s.objects import get_annotations, get_exit_code
 from ...k8s.selectors import matches_selector
 from ...render import network
 from ...server.profiles import Profile
-from ..pending_pods import has_ended
+from ..pods.pending_pods import has_ended
 
 # Instead of a digest in the StatefulSet's annotation: the user has turned the NetworkPolicy off.
 OPEN_NETWORK = "off"

@@ -21,16 +21,17 @@ from ...base.errors import Forbidden, InvalidObject, PcError, Refused, end_sente
 from ...base.reasons import get_rule
 from ...base.run_guard import cleaning_up
 from ...base.wait import StuckDetector, Waiter, describe_wait
-from ...cluster import names, node_search, views
-from ...cluster.server_exit import explain_exit
+from ...cluster import names, views
+from ...cluster.health.server_exit import explain_exit
+from ...cluster.nodes import node_search
 from ...k8s.client import require_statefulset
 from ...k8s.objects import get_container_status, get_exit_code
 from ...k8s.statefulset_patch import set_annotations
 from ...render import pod_specs
 from ...server.profiles import Profile
-from .. import helper_pods
 from ..context import ModuleContext
-from ..pending_pods import has_ended
+from ..pods import helper_pods
+from ..pods.pending_pods import has_ended
 from . import objects, platforms, rules
 from .rules import GuardedPorts
 

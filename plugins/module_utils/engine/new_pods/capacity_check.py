@@ -9,9 +9,9 @@ from collections.abc import Iterable, Sequence
 
 from ...base.aliases import Object
 from ...base.errors import Forbidden
-from ...cluster import node_search, scheduling, sizing
+from ...cluster.health import sizing
 from ...cluster.model import Reason
-from ...cluster.nodes import capacity
+from ...cluster.nodes import capacity, node_search, scheduling
 from ...cluster.nodes.fit import is_pod_working
 from ...k8s.kubectl_commands import strip_backticks
 from ...k8s.lookups import has_node_autoscaler

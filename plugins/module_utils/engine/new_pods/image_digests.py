@@ -13,9 +13,9 @@ from ...base.wait import Waiter
 from ...k8s.objects import get_container_status, get_exit_code
 from ...render import pod_specs
 from ...server.profiles import Profile, find_server_container
-from .. import helper_pods
 from ..context import ModuleContext
-from ..pending_pods import has_ended, has_image_error
+from ..pods import helper_pods
+from ..pods.pending_pods import has_ended, has_image_error
 
 TEST_ROLE = "image"
 

@@ -15,19 +15,21 @@ from functools import cached_property
 from ...base.aliases import Object
 from ...base.errors import Forbidden, Refused, end_sentence
 from ...base.wait import poll_until_timeout
-from ...cluster import members, names, next_pod, sizing, views
+from ...cluster import members, names, views
+from ...cluster.health import sizing
+from ...cluster.nodes import next_pod
 from ...cluster.nodes.fit import Successor, is_pod_working
 from ...cluster.observe import read_revision_templates
-from ...cluster.pvc_findings import check_can_be_mounted_again
+from ...cluster.volumes.pvc_findings import check_can_be_mounted_again
 from ...k8s import namespace_limits
 from ...k8s.client import check_configmaps_and_secrets_exist, require_statefulset
 from ...k8s.lookups import try_read_volume
 from ...k8s.objects import get_desired_ordinals, replace_pod_template
 from ...k8s.pod_references import find_configmap_and_secret_references
 from ...records.names import format_pvc_name
-from .. import resize_rules
 from ..context import ModuleContext
-from ..pod_resize import explain_why_pods_cannot_resize
+from ..restarts import resize_rules
+from ..restarts.pod_resize import explain_why_pods_cannot_resize
 from .admission_checks import dry_run_pod
 from .placeholders import FitCheck
 

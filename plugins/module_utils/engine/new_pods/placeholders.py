@@ -14,16 +14,16 @@ from collections.abc import Iterable, Sequence
 from ...base.aliases import Object
 from ...base.errors import InvalidObject, Refused, end_sentence, raise_first
 from ...base.wait import Waiter, describe_wait
-from ...cluster import node_search, scheduling, sizing
+from ...cluster.health import sizing
 from ...cluster.names import TRIAL_ROLE
-from ...cluster.nodes import fit
+from ...cluster.nodes import fit, node_search, scheduling
 from ...cluster.nodes.fit import Placeholder, Successor
 from ...cluster.related_objects import NODE_SCALE_UP_TIMEOUT_SECONDS
 from ...k8s.client import Kube, require_statefulset
 from ...k8s.lookups import drop_node_size_error_if_autoscaled, has_node_autoscaler
 from ...render import pod_specs
-from .. import helper_pods
 from ..context import ModuleContext
+from ..pods import helper_pods
 
 POLL_SECONDS = 0.3
 CONTAINER = "placeholder"

@@ -8,8 +8,9 @@ from dataclasses import replace
 
 from ...base.aliases import Object
 from ...base.errors import Refused, call_or_return_failure, retry_on_conflict
-from ...cluster import broker_names, names, views
-from ...cluster.managed_broker import Broker, read_pvc
+from ...cluster import names, views
+from ...cluster.broker import broker_names
+from ...cluster.broker.managed_broker import Broker, read_pvc
 from ...cluster.model import Pvc, Reason
 from ...cluster.volumes import broker_pvc
 from ...cluster.volumes.findings import PvcFindings

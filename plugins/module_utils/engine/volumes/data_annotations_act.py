@@ -7,10 +7,10 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ...base.errors import Refused, call_or_return_failure
-from ...cluster.evaluation import evaluate_health
+from ...cluster.health.evaluation import evaluate_health
+from ...cluster.health.raft import HealthLimits
 from ...cluster.model import Reason
 from ...cluster.observe import COMPARE_AUTO, Observer
-from ...cluster.raft import HealthLimits
 from ...cluster.volumes import data_annotations
 from .pvc_writes import PVC_KIND, guard_new_pvcs, write_data_annotations
 from .reclaim_policy import retain_volumes

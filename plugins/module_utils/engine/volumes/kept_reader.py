@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from ...base.aliases import Object
 from ...cluster import names
-from ...cluster.managed_broker import find_managed_broker
+from ...cluster.broker.managed_broker import find_managed_broker
 from ...cluster.volumes.kept import ClusterVolume, index_cluster_volumes
 from ...records.names import list_possible_broker_names
 from ..context import ModuleContext

@@ -12,15 +12,16 @@ from dataclasses import replace
 from ...base.errors import Conflict, call_or_return_failure
 from ...base.run_guard import sleep
 from ...base.wait import describe_wait, wait_scope
-from ...cluster import evaluation, names, pvc_findings, shard_loss
+from ...cluster import names
+from ...cluster.health import evaluation
+from ...cluster.health.raft import HealthLimits
 from ...cluster.model import Observation, Reason, StatefulSetView
 from ...cluster.observe import Observer
-from ...cluster.raft import HealthLimits
-from ...cluster.shard_loss import MessageLoss
-from ...cluster.shard_survey import read_shard_placement
-from ...cluster.volumes import pvc_record
+from ...cluster.volumes import pvc_findings, pvc_record, shard_loss
 from ...cluster.volumes.observe import parse_statefulset_pvcs, parse_statefulset_storage
 from ...cluster.volumes.pvc_record import PvcRecordUpdateResult
+from ...cluster.volumes.shard_loss import MessageLoss
+from ...cluster.volumes.shard_survey import read_shard_placement
 from ...records.names import format_pvc_name
 from ...server.profiles import PROFILES
 from ...server.shards import has_message_storage

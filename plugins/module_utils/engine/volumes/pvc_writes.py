@@ -12,9 +12,9 @@ from ...base.aliases import Object
 from ...base.errors import Conflict, Refused, retry_on_conflict
 from ...base.wait import describe_wait, poll_until_timeout
 from ...cluster import names
-from ...cluster.pvc_holders import check_deletable
 from ...cluster.volumes import data_annotations
 from ...cluster.volumes.member_pvcs import is_guard_requested
+from ...cluster.volumes.pvc_holders import check_deletable
 from ...k8s.client import Kube, require_statefulset
 from ...k8s.objects import get_desired_ordinals, get_owner_uids
 from ...k8s.storage.pvc_deletion import discard_volume_being_provisioned

@@ -9,8 +9,9 @@ import typing as t
 from ...base.aliases import Object
 from ...base.errors import Forbidden, PcError, end_sentence
 from ...base.reasons import get_rule
-from ...cluster import certificate, certificate_copy
-from ...cluster.managed_broker import find_managed_broker
+from ...broker.listeners import certificate_copy
+from ...cluster.broker import certificate
+from ...cluster.broker.managed_broker import find_managed_broker
 from ...cluster.model import Reason
 from ...server.mqtt_calls import MqttClient
 from ...server.shards import has_message_storage

@@ -11,12 +11,13 @@ from dataclasses import dataclass, field, replace
 
 from ...base.aliases import Object
 from ...base.errors import PcError, Refused, end_sentence
-from ...cluster import broker_names, names, views
-from ...cluster.broker_names import BROKER_ID, CONTAINER, BrokerSettings
-from ...cluster.managed_broker import find_managed_broker, find_name_of_lost_broker, read_settings
+from ...cluster import names, views
+from ...cluster.broker import broker_names
+from ...cluster.broker.broker_names import BROKER_ID, CONTAINER, BrokerSettings
+from ...cluster.broker.managed_broker import find_managed_broker, find_name_of_lost_broker, read_settings
 from ...cluster.model import Member, Pvc, Reason
 from ...cluster.nodes import spread
-from ...cluster.scheduling import HOSTNAME_LABEL
+from ...cluster.nodes.scheduling import HOSTNAME_LABEL
 from ...copies import commit_index, live_files
 from ...k8s.objects import get_annotations
 from ...server.protocol import MalformedReply

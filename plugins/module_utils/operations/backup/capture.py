@@ -20,7 +20,7 @@ from ...base.errors import PcError, Refused, end_sentence
 from ...base.progress import prefix_lines
 from ...base.reasons import get_rule
 from ...cluster.model import Member, Observation
-from ...cluster.shard_survey import read_shard_placement
+from ...cluster.volumes.shard_survey import read_shard_placement
 from ...copies import commit_index
 from ...k8s.namespace_limits import is_quota_error
 from ...records.manifest import LastLogIndexBounds, LogEndsByGroup

@@ -19,7 +19,7 @@ from ...base.reasons import get_rule
 from ...base.run_guard import cleaning_up
 from ...base.untrusted import parse_non_negative_int
 from ...base.wait import Waiter, describe_wait, wait_scope
-from ...cluster.content import (
+from ...cluster.health.content import (
     WriteRate,
     check_write_rate,
     get_leader_log_indexes,
@@ -27,15 +27,15 @@ from ...cluster.content import (
     measure_write_rate,
     would_fall_behind_log_retention,
 )
-from ...cluster.held_logs import describe_for_plan
+from ...cluster.health.held_logs import describe_for_plan
 from ...cluster.history import get_update_partition
 from ...cluster.model import Observation
 from ...cluster.names import COLD_REPLICAS_ANNOTATION, COLD_STRATEGY_ANNOTATION, is_terminating
 from ...copies.commit_index import LogIndexByGroup
-from ...engine import downtime_estimates
 from ...engine.context import ModuleContext
-from ...engine.lock import block_evictions
-from ...engine.restart_costs import read_replay_ms
+from ...engine.locking.lock import block_evictions
+from ...engine.restarts import downtime_estimates
+from ...engine.restarts.restart_costs import read_replay_ms
 from ...k8s.client import Kube, require_statefulset
 from ...k8s.objects import get_annotations, get_desired_ordinals
 from ...k8s.statefulset_patch import patch_without_restart

@@ -17,11 +17,11 @@ from ...backups.store import BackupStore
 from ...base.aliases import Object
 from ...base.errors import Refused, TimedOut, raise_first
 from ...base.wait import describe_wait
-from ...cluster.pvc_findings import parse_pvc_bindings_annotation
 from ...cluster.volumes.kept import list_latest_kept_volumes
+from ...cluster.volumes.pvc_findings import parse_pvc_bindings_annotation
 from ...engine.context import ModuleContext
-from ...engine.lease_rules import format_kubernetes_microtime
-from ...engine.lock import raise_if_restore_unfinished
+from ...engine.locking.lease_rules import format_kubernetes_microtime
+from ...engine.locking.lock import raise_if_restore_unfinished
 from ...engine.operation import Operation, Plan, is_operation_confirmed, run_operation
 from ...engine.volumes.kept_reader import read_cluster_volumes
 from ...k8s.storage import locations

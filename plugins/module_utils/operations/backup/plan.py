@@ -12,7 +12,8 @@ from ...backups.catalog import RetentionPolicy
 from ...base.aliases import Object
 from ...base.errors import Refused, end_sentence
 from ...base.reasons import get_hint
-from ...cluster import content
+from ...cluster.health import content
+from ...cluster.health.raft import HealthLimits
 from ...cluster.layout import LAYOUT_ANNOTATION
 from ...cluster.model import Health, Member, Observation, Pvc, Reason
 from ...cluster.names import (
@@ -22,10 +23,9 @@ from ...cluster.names import (
     PROFILE_ANNOTATION,
     WHEN_SCALED_IN,
 )
-from ...cluster.pvc_findings import check_pvc_resize_finished, find_failed_resize
-from ...cluster.raft import HealthLimits
 from ...cluster.volumes import model
 from ...cluster.volumes.model import StorageObservation
+from ...cluster.volumes.pvc_findings import check_pvc_resize_finished, find_failed_resize
 from ...copies import commit_index
 from ...k8s.api_server_peers import API_SERVERS_ANNOTATION, CONFIGURED_SOURCES_ANNOTATION
 from ...records.names import TRIAL_ANNOTATION_PREFIX

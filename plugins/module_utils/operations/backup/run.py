@@ -17,11 +17,11 @@ from ...base.reasons import get_rule
 from ...cluster.model import Member
 from ...copies.verification import retry_after_disk_sync
 from ...engine.context import ModuleContext
-from ...engine.last_runs import record_last_run
-from ...engine.lock import block_evictions, raise_if_restore_unfinished
-from ...engine.message_watch import warn_before_stopping
+from ...engine.locking.lock import block_evictions, raise_if_restore_unfinished
+from ...engine.messages.message_watch import warn_before_stopping
 from ...engine.new_pods.new_pod_check import check_member_restart
 from ...engine.operation import Operation, Plan, run_operation
+from ...engine.receipts.last_runs import record_last_run
 from ...k8s.rbac import needs, table
 from ...k8s.rbac.check import find_missing_permissions
 from ...records.signed_manifest import SigningKeys

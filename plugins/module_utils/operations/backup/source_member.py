@@ -14,10 +14,10 @@ from ...base.errors import TimedOut, end_sentence
 from ...base.reasons import get_rule
 from ...base.run_guard import sleep
 from ...base.wait import Waiter, describe_wait, describe_wait_by_reasons
-from ...cluster import evaluation
+from ...cluster.health import evaluation
+from ...cluster.health.raft import HealthLimits
 from ...cluster.model import Health, Member, Observation, Reason
 from ...cluster.observe import Observer
-from ...cluster.raft import HealthLimits
 from ...copies import commit_index
 from ...server.calls import read_member_records
 from ...server.content import RecordLists, count_missing_records, intersect_record_lists

@@ -20,7 +20,7 @@ from ...base.run_guard import cleaning_up
 from ...base.untrusted import read_record
 from ...base.version import COLLECTION_VERSION
 from ...base.wait import Waiter
-from ...cluster.content import has_incomplete_snapshots
+from ...cluster.health.content import has_incomplete_snapshots
 from ...cluster.model import Member, Reason
 from ...cluster.observe import COMPARE_OFF
 from ...cluster.volumes import model

@@ -11,14 +11,14 @@ from ...backups.manifests import CopySource, StoredCopy
 from ...base.aliases import Object
 from ...base.errors import Refused, raise_first
 from ...cluster import views
-from ...cluster.agent_status import is_syncing_volume
-from ...cluster.broker_names import BROKER_ID
+from ...cluster.broker.broker_names import BROKER_ID
+from ...cluster.health.agent_status import is_syncing_volume
 from ...cluster.model import Member, Pvc
 from ...cluster.volumes.observe import StorageObserver
 from ...copies import verification
 from ...copies.job_runner import MOUNT_REJECTED_PATTERN
 from ...copies.jobs import DataMoverTask
-from ...engine.pending_pods import FAILED_CREATE_REASON
+from ...engine.pods.pending_pods import FAILED_CREATE_REASON
 from ...k8s.client import require_statefulset
 from ...k8s.lookups import try_read_volume
 from ...k8s.namespace_limits import is_quota_error

@@ -11,9 +11,10 @@ from ...broker.deployment import Deployment
 from ...broker.members import Members
 from ...broker.storage.growth import parse_size
 from ...broker.summary import label_steps
-from ...cluster import broker_names, sizing
-from ...cluster.broker_names import BrokerSettings
-from ...cluster.managed_broker import find_managed_broker, read_broker, read_settings
+from ...cluster.broker import broker_names
+from ...cluster.broker.broker_names import BrokerSettings
+from ...cluster.broker.managed_broker import find_managed_broker, read_broker, read_settings
+from ...cluster.health import sizing
 from ...engine.context import ModuleContext
 from ...engine.network_test import run as enforcement
 from ...k8s.option_validation import validate_resources

@@ -18,10 +18,10 @@ from ...broker.runtime.pod import require_managed_broker
 from ...broker.runtime.precautions import plan_precautions
 from ...broker.storage.volume import plan_volume
 from ...broker.summary import label_steps
-from ...cluster import broker_names, certificate
-from ...cluster.managed_broker import find_managed_broker, read_settings
+from ...cluster.broker import broker_names, certificate
+from ...cluster.broker.managed_broker import find_managed_broker, read_settings
 from ...cluster.nodes import power_off
-from ...engine.lock import raise_if_restore_unfinished
+from ...engine.locking.lock import raise_if_restore_unfinished
 from ...engine.operation import run_operation
 from ...migrate.layout_1 import is_broker_restart_needed
 from ...render.broker.config import find_missing_defaults

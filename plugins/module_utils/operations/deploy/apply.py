@@ -14,7 +14,7 @@ from ...base.errors import Refused, raise_first
 from ...base.options import ModuleOptions, StatefulSetOptions
 from ...cluster import members as cluster_members
 from ...cluster import names, object_defaults
-from ...cluster.broker_names import get_login_secret_name
+from ...cluster.broker.broker_names import get_login_secret_name
 from ...cluster.image_facts import ImageFacts
 from ...cluster.layout import LAYOUT, LAYOUT_ANNOTATION, get_layout
 from ...cluster.nodes.observe import try_list_nodes

@@ -11,8 +11,8 @@ from dataclasses import replace
 from ...base.aliases import Object
 from ...base.options import ModuleOptions, StatefulSetOptions
 from ...cluster import object_defaults
+from ...cluster.health.policy_reader import find_monitoring_policy
 from ...cluster.names import DECLARED_FIELDS_ANNOTATION, LEFTOVER_FIELDS_ANNOTATION, get_operation_lease_name
-from ...cluster.policy_reader import find_monitoring_policy
 from ...cluster.views import is_blocking_evictions
 from ...k8s.client import Kube
 from ...k8s.http.rest import FIELD_MANAGER

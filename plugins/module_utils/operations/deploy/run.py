@@ -11,25 +11,28 @@ from dataclasses import dataclass, field, replace
 from ...base.aliases import Object
 from ...base.errors import raise_first, report_changed_on_error
 from ...broker.findings import check_release
-from ...cluster import names, object_defaults, shard_loss, sizing
+from ...cluster import names, object_defaults
+from ...cluster.broker.managed_broker import find_managed_broker, request_restart
+from ...cluster.health import sizing
 from ...cluster.history import has_unfinished_rollout
 from ...cluster.image_facts import ImageFacts
-from ...cluster.managed_broker import find_managed_broker, request_restart
 from ...cluster.model import Reason
 from ...cluster.observe import COMPARE_IF_LOG_PURGED
 from ...cluster.views import is_blocking_evictions
-from ...cluster.volumes import data_annotations, pvc_record
+from ...cluster.volumes import data_annotations, pvc_record, shard_loss
 from ...cluster.volumes.pvc_record import PvcRecordUpdateResult
 from ...copies.seed_options import parse_discard_messages_option
 from ...copies.trial.records import save_records
-from ...engine import manual_scaling, message_placement, resize_rules, schedules
+from ...engine import manual_scaling, schedules
 from ...engine.context import ModuleContext
-from ...engine.lock import lift_block_of_killed_run
-from ...engine.message_watch import warn_before_stopping
+from ...engine.locking.lock import lift_block_of_killed_run
+from ...engine.messages import message_placement
+from ...engine.messages.message_watch import warn_before_stopping
 from ...engine.network_test import run as enforcement
 from ...engine.new_pods import admission_checks, capacity_check, new_pod_check
 from ...engine.observers import create_observer
 from ...engine.operation import Operation, Plan, run_operation
+from ...engine.restarts import resize_rules
 from ...engine.volumes import data_annotations_act, pvc_record_act, reclaim_policy
 from ...k8s.client import require_statefulset
 from ...k8s.lookups import drop_node_size_error_if_autoscaled

@@ -7,7 +7,7 @@ from __future__ import annotations
 from ...base.aliases import Object
 from ...base.errors import raise_first
 from ...base.options import ModuleOptions
-from ...cluster import pvc_findings
+from ...cluster.volumes import pvc_findings
 from ...cluster.volumes.data_annotations import read_data_annotation
 from ...engine.context import ModuleContext
 from ...engine.volumes import reclaim_policy

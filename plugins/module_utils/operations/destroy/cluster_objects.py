@@ -26,9 +26,10 @@ from ...base.errors import (
 )
 from ...base.run_guard import sleep
 from ...base.wait import Clock, Waiter, describe_wait, wait_until_stable
-from ...cluster import broker_names, members, names
+from ...cluster import members, names
+from ...cluster.broker import broker_names
+from ...cluster.health.policy_reader import find_monitoring_policy
 from ...cluster.names import DEFAULT_PVC_TEMPLATE
-from ...cluster.policy_reader import find_monitoring_policy
 from ...cluster.volumes import data_annotations, used_together
 from ...engine.context import ModuleContext
 from ...engine.volumes import reclaim_policy

@@ -9,7 +9,8 @@ from collections.abc import Iterable
 from ...base.aliases import Object
 from ...broker.runtime import last_working
 from ...broker.users import user_store
-from ...cluster import broker_names, names
+from ...cluster import names
+from ...cluster.broker import broker_names
 from ...records.names import STATEFULSET_LABEL, list_possible_broker_names
 
 

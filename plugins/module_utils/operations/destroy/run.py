@@ -16,7 +16,7 @@ from ...broker import removal
 from ...cluster.names import get_signing_key_secret_name
 from ...engine import schedules
 from ...engine.context import ModuleContext
-from ...engine.lock import raise_if_restore_unfinished
+from ...engine.locking.lock import raise_if_restore_unfinished
 from ...engine.operation import Operation, Plan, run_operation
 from ..schedule.cluster_rights import revoke_cluster_rights
 from . import cluster_objects

@@ -9,8 +9,9 @@ from collections.abc import Iterable, Mapping
 
 from ...base.aliases import Object
 from ...broker.messages.offsets import list_shortened_topics
-from ...cluster import broker_names, sizing
-from ...cluster.broker_names import BROKER_ID, BrokerSettings
+from ...cluster.broker import broker_names
+from ...cluster.broker.broker_names import BROKER_ID, BrokerSettings
+from ...cluster.health import sizing
 from ...cluster.names import POD_NAME_LABEL
 from ...copies.isolation import lower_cpu_requests, parse_ip_address
 from ...copies.trial import objects as trial_objects

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from ...backups import manifests
 from ...base.errors import Forbidden
-from ...cluster import sizing
+from ...cluster.health import sizing
 from ...copies.isolation import lower_cpu_requests
 from ...engine.context import ModuleContext
 from ...engine.new_pods import capacity_check

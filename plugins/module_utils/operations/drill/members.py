@@ -20,12 +20,12 @@ from ...base.wait import (
     describe_wait_by_reasons,
     wait_until_stable,
 )
-from ...cluster import evaluation
-from ...cluster.blocked_proxy import find_blocked_proxy_code
-from ...cluster.broker_names import BROKER_ID
+from ...cluster.broker.broker_names import BROKER_ID
+from ...cluster.health import evaluation
+from ...cluster.health.blocked_proxy import find_blocked_proxy_code
+from ...cluster.health.raft import HealthLimits
 from ...cluster.model import Reason
 from ...cluster.observe import Observer
-from ...cluster.raft import HealthLimits
 from ...copies.verification import read_api_server_peers
 from ...engine.model import MAX_COUNTED_GAP_SECONDS
 from ...k8s.client import Kube

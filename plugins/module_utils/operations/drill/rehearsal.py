@@ -11,7 +11,7 @@ from ...base.aliases import Object
 from ...base.errors import InvalidObject, Refused, end_sentence
 from ...base.run_guard import raise_if_run_must_stop
 from ...cluster import views
-from ...cluster.broker_names import BROKER_ID, BrokerSettings
+from ...cluster.broker.broker_names import BROKER_ID, BrokerSettings
 from ...cluster.image_facts import ImageFacts
 from ...copies.trial import samples
 from ...copies.trial.servers import CheckFailed, Servers, TrialBlocked

@@ -12,8 +12,8 @@ from ...base.aliases import Object
 from ...base.errors import PcError, raise_first
 from ...cluster.names import get_drill_lease_scope
 from ...engine.context import ModuleContext
-from ...engine.last_runs import record_last_run
 from ...engine.operation import Operation, Plan, run_operation
+from ...engine.receipts.last_runs import record_last_run
 from ...k8s.rbac import needs
 from ...records.signed_manifest import sign_restore_test_record
 from ...render.settings import validate_image

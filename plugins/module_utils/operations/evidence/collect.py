@@ -21,11 +21,12 @@ from ...base.aliases import Object
 from ...base.errors import BadInput, PcError, Unreachable
 from ...base.local_files import open_atomically
 from ...base.untrusted import parse_json
-from ...cluster import evaluation, history, report
-from ...cluster.broker_outage import build_view, find_outage
-from ...cluster.managed_broker import Broker, find_managed_broker
+from ...broker.runtime.broker_outage import build_view, find_outage
+from ...cluster import history
+from ...cluster.broker.managed_broker import Broker, find_managed_broker
+from ...cluster.health import evaluation, report
+from ...cluster.health.raft import HealthLimits
 from ...cluster.observe import Observer
-from ...cluster.raft import HealthLimits
 from ...engine.context import ModuleContext
 from . import selection
 from .oc import CliClient

@@ -11,7 +11,7 @@ from ...broker.runtime import lifecycle
 from ...broker.runtime.pod import require_broker
 from ...broker.storage.growth import GrowthPlan, parse_size, plan_growth
 from ...broker.storage.volume import check_not_lost
-from ...cluster.managed_broker import find_managed_broker
+from ...cluster.broker.managed_broker import find_managed_broker
 from ...engine.context import ModuleContext
 from ...engine.operation import Operation, Plan, run_operation
 

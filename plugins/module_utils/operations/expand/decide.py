@@ -14,7 +14,9 @@ from dataclasses import dataclass, field, replace
 from ...base.errors import end_sentence
 from ...base.timing import Timing
 from ...cluster.model import Health, Observation, Pvc, Reason, VolumeUsage
-from ...cluster.pvc_findings import (
+from ...cluster.volumes import findings
+from ...cluster.volumes.model import PvcTemplate, StorageObservation
+from ...cluster.volumes.pvc_findings import (
     KUBELET_RESIZE_WAIT_SECONDS,
     check_pvc_resize_finished,
     check_space_measurable,
@@ -22,8 +24,6 @@ from ...cluster.pvc_findings import (
     mark_usage_unavailable,
     needs_remount_to_resize,
 )
-from ...cluster.volumes import findings
-from ...cluster.volumes.model import PvcTemplate, StorageObservation
 from ...engine import model
 from ...engine.model import Hold, Wait
 from ...k8s.quantities import parse_quantity

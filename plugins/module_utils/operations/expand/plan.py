@@ -21,10 +21,10 @@ from ...base.reasons import get_rule
 from ...cluster.history import drop_empty_fields, get_revision_template
 from ...cluster.model import Pvc, VolumeUsage
 from ...cluster.names import build_selector_labels, get_recreation_state_config_map_name
-from ...cluster.pvc_findings import check_pvc_resize_finished
 from ...cluster.volumes import findings, model
 from ...cluster.volumes.model import StorageObservation
-from ...engine.member_progress import format_elapsed_time, format_wait_or_stop_line
+from ...cluster.volumes.pvc_findings import check_pvc_resize_finished
+from ...engine.restarts.member_progress import format_elapsed_time, format_wait_or_stop_line
 from ...k8s.http.rest import FIELD_MANAGER
 from ...k8s.namespace_limits import QuotaDemand, find_exceeded_quotas
 from ...k8s.objects import get_desired_ordinals

@@ -19,12 +19,12 @@ from ...base.errors import (
 )
 from ...base.timing import read_timing_options
 from ...base.wait import describe_wait, poll_until_timeout
-from ...cluster.evaluation import evaluate_health
+from ...cluster.health.evaluation import evaluate_health
 from ...cluster.model import Reason, VolumeUsage
 from ...cluster.observe import COMPARE_IF_LOG_PURGED
-from ...cluster.pvc_findings import find_failed_resize
 from ...cluster.volumes import pvc_record
 from ...cluster.volumes.observe import StorageObserver
+from ...cluster.volumes.pvc_findings import find_failed_resize
 from ...engine.context import ModuleContext
 from ...engine.loop import Ending, Iteration, LoopOperation, LoopResult
 from ...engine.observers import build_health_limits, create_observer

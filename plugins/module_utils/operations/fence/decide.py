@@ -14,7 +14,8 @@ from collections.abc import Iterator
 
 from ...base.aliases import Object
 from ...base.errors import end_sentence
-from ...cluster import content, members, names, views
+from ...cluster import members, names, views
+from ...cluster.health import content
 from ...cluster.model import Member, Reason
 from ...copies import jobs
 from ...engine import steps

@@ -8,10 +8,11 @@ import typing as t
 from collections.abc import Iterable
 
 from ...base.aliases import Object
-from ...cluster import names, shard_loss
+from ...cluster import names
 from ...cluster.members import find_member, is_pod_ready_at_ordinal
 from ...cluster.model import Reason
-from ...cluster.shard_loss import MessageLoss
+from ...cluster.volumes import shard_loss
+from ...cluster.volumes.shard_loss import MessageLoss
 from ...copies.jobs import DataMoverConfig
 from ...copies.mover_options import build_rclone_config
 from ...copies.seed_options import parse_discard_messages_option

@@ -15,12 +15,13 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from ...base.aliases import Object
-from ...cluster import content, members, names, views
+from ...cluster import members, names, views
+from ...cluster.health import content
 from ...cluster.members import find_restart_obstacle
 from ...cluster.model import Member, Pod, Reason
 from ...engine import steps
-from ...engine.downtime_estimates import RestartCosts
 from ...engine.model import Hold
+from ...engine.restarts.downtime_estimates import RestartCosts
 from ...engine.steps import Action, Create, Delete, Done, StepState
 from ...records import state_annotations
 from ...records.state_annotations import StoppedMemberRecord

@@ -10,14 +10,15 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from ...base.aliases import Object
 from ...base.errors import Refused, report_changed_on_error
 from ...base.reasons import get_hint
-from ...cluster import names, shard_loss
+from ...cluster import names
 from ...cluster.model import Reason
-from ...cluster.shard_loss import MessageLoss
+from ...cluster.volumes import shard_loss
+from ...cluster.volumes.shard_loss import MessageLoss
 from ...copies.seed_options import parse_discard_messages_option
 from ...engine.context import ModuleContext
 from ...engine.new_pods.new_pod_check import check_member_restart
 from ...engine.operation import is_operation_confirmed, run_operation
-from ...engine.restart_costs import read_restart_costs
+from ...engine.restarts.restart_costs import read_restart_costs
 from ...engine.steps import Action, Create, StepState
 from ...engine.stepwise import StepwiseOperation
 from ...k8s.client import require_statefulset

@@ -15,12 +15,14 @@ import typing as t
 from collections.abc import Iterator, Sequence
 
 from ...base.aliases import Object
-from ...cluster import names, pvc_findings, views
+from ...cluster import names, views
 from ...cluster.members import check_no_update_in_progress
 from ...cluster.model import Reason
 from ...cluster.names import WHEN_SCALED_IN
+from ...cluster.volumes import pvc_findings
 from ...cluster.volumes.data_annotations import was_created_with_data
-from ...engine import client_access, steps
+from ...engine import steps
+from ...engine.clients import client_access
 from ...engine.model import Hold
 from ...engine.steps import Action, Done, Patch, StepState
 from ...k8s.api_server_peers import ApiServerSource

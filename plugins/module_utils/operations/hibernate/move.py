@@ -9,13 +9,13 @@ from ...base.aliases import Object
 from ...base.errors import Refused
 from ...base.redact import sanitize_line
 from ...broker.runtime import lifecycle
+from ...broker.runtime.moved_broker import find_marked_pvc, raise_if_moved
 from ...broker.storage import volume
 from ...cluster import names
-from ...cluster.broker_names import BROKER_LABEL, MOVED_ANNOTATION
-from ...cluster.managed_broker import find_managed_broker, read_pvc
-from ...cluster.moved_broker import find_marked_pvc, raise_if_moved
+from ...cluster.broker.broker_names import BROKER_LABEL, MOVED_ANNOTATION
+from ...cluster.broker.managed_broker import find_managed_broker, read_pvc
 from ...engine.context import ModuleContext
-from ...engine.lock import raise_if_restore_unfinished
+from ...engine.locking.lock import raise_if_restore_unfinished
 from ...engine.operation import Operation, Plan, is_operation_confirmed
 from ...k8s.client import require_statefulset
 from ...k8s.objects import get_annotations

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator
 from ...base.aliases import Object
 from ...broker.runtime import lifecycle
 from ...broker.storage.volume import raise_if_terminating
-from ...cluster.managed_broker import find_managed_broker
+from ...cluster.broker.managed_broker import find_managed_broker
 from ...cluster.model import Reason
 from ...engine.context import ModuleContext
 from ...engine.loop import LoopResult

@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterator
 
 from ...base.aliases import Object
 from ...base.errors import BadInput
-from ...cluster.sizing import HIGH_MEMORY_PERCENT
+from ...cluster.health.sizing import HIGH_MEMORY_PERCENT
 from ...server import log_hold
 from ...server.duties import FAILED_TOPICS
 from ..schedule.render import WRITING_PLAYBOOKS

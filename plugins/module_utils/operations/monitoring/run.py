@@ -13,12 +13,13 @@ from ...agent.settings import PORT as AGENT_PORT
 from ...base.aliases import Object
 from ...base.errors import BadInput, FieldConflict, MissingLibrary, Refused
 from ...base.local_files import write_atomically
-from ...cluster import broker_names, names
-from ...cluster.managed_broker import find_managed_broker
+from ...cluster import names
+from ...cluster.broker import broker_names
+from ...cluster.broker.managed_broker import find_managed_broker
 from ...cluster.names import is_monitoring_object
 from ...cluster.scrapers import choose_scrapers
 from ...engine.context import ModuleContext
-from ...engine.lease_rules import format_kubernetes_microtime
+from ...engine.locking.lease_rules import format_kubernetes_microtime
 from ...engine.operation import Operation, Plan, run_operation
 from ...engine.schedules import list_cronjobs
 from ...k8s.client import require_statefulset

@@ -14,7 +14,7 @@ from ...broker.operation import BrokerOperation
 from ...broker.users import disconnect
 from ...broker.users.login import read_superuser_names
 from ...broker.users.user_store import read_user_store
-from ...cluster.managed_broker import find_managed_broker
+from ...cluster.broker.managed_broker import find_managed_broker
 from ...engine.context import ModuleContext
 from ...engine.operation import run_operation
 from ...render.admin_credentials import decode_secret_value

@@ -13,8 +13,8 @@ from ...base.errors import Refused, retry_on_conflict
 from ...broker.members import read_members
 from ...broker.runtime import lifecycle, outages
 from ...cluster import history, names, views
+from ...cluster.broker.managed_broker import Broker, find_managed_broker
 from ...cluster.image_facts import ImageFacts
-from ...cluster.managed_broker import Broker, find_managed_broker
 from ...cluster.volumes.data_annotations import build_pvc_annotations_from_members
 from ...engine.context import ModuleContext
 from ...engine.observers import create_observer

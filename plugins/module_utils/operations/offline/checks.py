@@ -14,7 +14,7 @@ from ...base.wait import describe_wait
 from ...broker.members import Members
 from ...broker.messages.offsets import RETRY_SECONDS, list_shortened_topics
 from ...broker.users.login import plan_login
-from ...cluster.managed_broker import Broker
+from ...cluster.broker.managed_broker import Broker
 from ...cluster.model import Observation
 from ...engine.clients import broker_pod
 from ...engine.clients.model import BrokerLogin, ProbeFailure

@@ -15,7 +15,7 @@ from collections.abc import Callable
 from ...base.aliases import Log
 from ...base.errors import PcError, end_sentence
 from ...base.reasons import get_rule
-from ...cluster.broker_names import BROKER_ID
+from ...cluster.broker.broker_names import BROKER_ID
 from ...records.manifest import ShardSummary
 from ...records.state_annotations import PHASE_RESTORING, PHASE_STARTING, PHASE_STOPPING
 

@@ -8,16 +8,16 @@ from ...base.aliases import Object
 from ...base.errors import BadInput, PcError, Refused, end_sentence, raise_first
 from ...broker.members import read_members
 from ...cluster import history, views
+from ...cluster.broker.managed_broker import find_managed_broker
 from ...cluster.image_facts import ImageFacts
-from ...cluster.managed_broker import find_managed_broker
 from ...copies.trial.rules import explain_missing_rollback
 from ...engine.context import ModuleContext
-from ...engine.image_switch import get_image
 from ...engine.loop import Ending, save_receipt_and_event
 from ...engine.observers import create_observer
 from ...engine.operation import Operation, Plan, is_operation_confirmed, run_operation
-from ...engine.receipt import Receipt
-from ...engine.restart_costs import read_restart_costs
+from ...engine.receipts.receipt import Receipt
+from ...engine.restarts.image_switch import get_image
+from ...engine.restarts.restart_costs import read_restart_costs
 from ...k8s.client import require_statefulset
 from ...records.state_annotations import PHASE_RESTORING, PHASE_STOPPING, OfflineUpgradeRecord
 from ..upgrade import patches, stage

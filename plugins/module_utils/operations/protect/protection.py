@@ -11,7 +11,7 @@ from collections.abc import Iterable
 from ...base.aliases import Object
 from ...base.errors import Forbidden, Refused
 from ...cluster import names
-from ...cluster.broker_names import BROKER_LABEL
+from ...cluster.broker.broker_names import BROKER_LABEL
 from ...k8s.client import Kube
 
 POLICY_KIND, BINDING_KIND = "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding"

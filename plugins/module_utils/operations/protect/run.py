@@ -7,7 +7,7 @@ from __future__ import annotations
 from ...base.aliases import Object
 from ...base.errors import Conflict
 from ...cluster import names
-from ...cluster.broker_names import BROKER_LABEL
+from ...cluster.broker.broker_names import BROKER_LABEL
 from ...engine.context import ModuleContext
 from ...engine.operation import Operation, Plan, run_operation
 from ...server.shards import has_message_storage

@@ -8,8 +8,8 @@ import typing as t
 from collections.abc import Iterable
 from datetime import datetime
 
+from ...cluster.health.report import align_columns
 from ...cluster.model import Pvc, Reason, VolumeUsage
-from ...cluster.report import align_columns
 from ...cluster.volumes import findings, model
 from ...cluster.volumes.model import StorageObservation
 

@@ -8,12 +8,12 @@ import typing as t
 from dataclasses import replace
 
 from ...base.errors import BadInput, Refused
-from ...cluster.broker_names import BROKER_ID
-from ...cluster.managed_broker import find_managed_broker, read_pvc
-from ...cluster.pvc_findings import DEFAULT_MIN_FREE_PERCENT, mark_usage_unavailable
+from ...cluster.broker.broker_names import BROKER_ID
+from ...cluster.broker.managed_broker import find_managed_broker, read_pvc
 from ...cluster.volumes import broker_pvc, findings
 from ...cluster.volumes.model import StorageObservation
 from ...cluster.volumes.observe import StorageObserver
+from ...cluster.volumes.pvc_findings import DEFAULT_MIN_FREE_PERCENT, mark_usage_unavailable
 from ...cluster.volumes.shared_folders import warn_about_shared_folders
 from ...engine.context import ModuleContext
 from . import report

@@ -8,7 +8,7 @@ import typing as t
 
 from ...base.aliases import Object
 from ...cluster import names
-from ...cluster.broker_names import BROKER_LABEL
+from ...cluster.broker.broker_names import BROKER_LABEL
 
 
 class Rebind(t.NamedTuple):

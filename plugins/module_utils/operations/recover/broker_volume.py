@@ -12,8 +12,8 @@ from ...base.aliases import Object
 from ...base.errors import Refused, report_changed_on_error, retry_on_conflict
 from ...broker.members import read_members
 from ...broker.runtime import lifecycle
-from ...cluster import broker_names, managed_broker
-from ...cluster.broker_names import REBIND_ANNOTATION
+from ...cluster.broker import broker_names, managed_broker
+from ...cluster.broker.broker_names import REBIND_ANNOTATION
 from ...cluster.volumes.kept import ClusterVolume, build_replacement_annotation
 from ...engine.context import ModuleContext
 from ...engine.operation import Operation, Plan, run_operation

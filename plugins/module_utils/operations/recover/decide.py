@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Container, Iterator
 
 from ...base.aliases import Object
-from ...cluster import members, names, pvc_findings
+from ...cluster import members, names
 from ...cluster.model import Reason
-from ...cluster.volumes import member_pvcs
+from ...cluster.volumes import member_pvcs, pvc_findings
 from ...cluster.volumes.model import parse_persistent_volume
 from ...engine import steps
 from ...engine.model import Hold

@@ -3,7 +3,7 @@
 """Determines which members have lost their volumes, and whether a recovery can start. Pure.
 
 A *survivor* is a member that still has its volume. While the survivors are a majority, no acknowledged raft
-write is lost, although messages in shards may be (see ``cluster/shard_loss``). The other members are blocked
+write is lost, although messages in shards may be (see ``cluster/volumes/shard_loss``). The other members are blocked
 from starting until the survivors have elected a leader.
 """
 
@@ -14,12 +14,14 @@ from collections.abc import Container, Iterator, Mapping
 from dataclasses import replace
 
 from ...base.aliases import Object
-from ...cluster import content, members, names, pvc_findings
+from ...cluster import members, names
+from ...cluster.health import content
 from ...cluster.model import Member, Pvc, Reason
 from ...cluster.names import WHEN_SCALED_IN
-from ...cluster.volumes import data_annotations, member_pvcs
+from ...cluster.volumes import data_annotations, member_pvcs, pvc_findings
 from ...cluster.volumes.model import parse_persistent_volume
-from ...engine import empty_start, steps
+from ...engine import steps
+from ...engine.pods import empty_start
 from ...engine.steps import StepState
 from ...k8s.objects import get_annotations
 from ..hibernate import decide as hibernate

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 
 from ...base.errors import Refused
-from ...cluster.broker_names import BROKER_ID
+from ...cluster.broker.broker_names import BROKER_ID
 from ...cluster.volumes import used_together
 from ...cluster.volumes.kept import ClusterVolume
 from ...cluster.volumes.model import parse_persistent_volume

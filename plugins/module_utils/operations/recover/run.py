@@ -17,20 +17,20 @@ from ...backups.store import BackupStore
 from ...base.aliases import Object
 from ...base.errors import Refused, raise_first, report_changed_on_error
 from ...base.wait import describe_wait_by_reasons
-from ...broker.runtime import lifecycle
-from ...cluster import broker_outage, names, shard_loss
-from ...cluster.managed_broker import find_managed_broker, request_restart
+from ...broker.runtime import broker_outage, lifecycle
+from ...cluster import names
+from ...cluster.broker.managed_broker import find_managed_broker, request_restart
 from ...cluster.model import Reason
 from ...cluster.observe import COMPARE_IF_LOG_PURGED
-from ...cluster.shard_survey import read_shards_with_offsets
-from ...cluster.volumes import member_count
+from ...cluster.volumes import member_count, shard_loss
 from ...cluster.volumes.data_annotations import was_created_with_data
 from ...cluster.volumes.observe import StorageObserver
 from ...cluster.volumes.pvc_record import PvcRecordUpdateResult
+from ...cluster.volumes.shard_survey import read_shards_with_offsets
 from ...copies.seed_options import parse_discard_messages_option
 from ...engine.context import ModuleContext
-from ...engine.lease import check_for_unfinished_restore
-from ...engine.lock import lift_block_of_killed_run
+from ...engine.locking.lease import check_for_unfinished_restore
+from ...engine.locking.lock import lift_block_of_killed_run
 from ...engine.observers import create_observer
 from ...engine.operation import Operation, Plan, is_operation_confirmed, run_operation
 from ...engine.steps import PV_KIND, Action, StepState

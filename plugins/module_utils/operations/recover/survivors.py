@@ -13,7 +13,7 @@ from collections.abc import Mapping, Sequence
 
 from ...base.aliases import Object
 from ...base.errors import Refused
-from ...cluster.content import has_installed_leader_snapshot
+from ...cluster.health.content import has_installed_leader_snapshot
 from ...records.manifest import Manifest, RaftGroup
 from ...records.volumes import OpenedGroup
 from ...server.content import RecordDigest, count_missing_keys, count_records_in_digest

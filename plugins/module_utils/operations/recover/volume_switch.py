@@ -15,17 +15,17 @@ from dataclasses import replace
 from ...base.aliases import Object
 from ...base.errors import raise_first, retry_on_conflict
 from ...broker.runtime import lifecycle
-from ...cluster import members, names, pvc_findings, views
-from ...cluster.evaluation import evaluate_health
-from ...cluster.managed_broker import find_managed_broker
+from ...cluster import members, names, views
+from ...cluster.broker.managed_broker import find_managed_broker
+from ...cluster.health.evaluation import evaluate_health
 from ...cluster.model import Reason
 from ...cluster.names import WHEN_SCALED_IN
-from ...cluster.volumes import data_annotations, member_pvcs
+from ...cluster.volumes import data_annotations, member_pvcs, pvc_findings
 from ...cluster.volumes.kept import ClusterVolume, build_replacement_annotation
 from ...engine.context import ModuleContext
 from ...engine.observers import build_health_limits, create_operation_observer
 from ...engine.operation import Operation, Plan, run_operation
-from ...engine.pod_termination import wait_until_pods_are_gone
+from ...engine.pods.pod_termination import wait_until_pods_are_gone
 from ...engine.steps import PVC_KIND
 from ...engine.volumes import pvc_writes
 from ...engine.volumes.broker_pvc_act import plan_pvc_for_volume

@@ -10,8 +10,8 @@ from dataclasses import replace
 
 from ...base.aliases import Object
 from ...base.errors import Refused, raise_first, report_changed_on_error
-from ...cluster import members, names, shard_loss
-from ...cluster.volumes import data_annotations, used_together
+from ...cluster import members, names
+from ...cluster.volumes import data_annotations, shard_loss, used_together
 from ...cluster.volumes.broker_pvc import filter_broker_pvcs
 from ...cluster.volumes.kept import ClusterVolume
 from ...engine.context import ModuleContext

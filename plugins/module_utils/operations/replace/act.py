@@ -10,19 +10,20 @@ from dataclasses import dataclass, replace
 
 from ...base.aliases import Object
 from ...base.errors import Conflict, PcError, Refused, Unreachable, raise_first
-from ...cluster import members, names, shard_loss, views
+from ...cluster import members, names, views
 from ...cluster.model import Member, Observation, Pvc
 from ...cluster.names import GUARD_FINALIZER, REPLACING_FINALIZER
 from ...cluster.observe import Observer
-from ...cluster.shard_loss import MessageLoss
-from ...cluster.shard_survey import read_shards_with_offsets
+from ...cluster.volumes import shard_loss
 from ...cluster.volumes.model import PersistentVolumeView
+from ...cluster.volumes.shard_loss import MessageLoss
+from ...cluster.volumes.shard_survey import read_shards_with_offsets
 from ...copies import jobs
 from ...copies.job_names import shorten_job_name
 from ...copies.live_clone import choose_nodes_for_new_volume
 from ...copies.snapshot_clone import VolumeCopier
-from ...engine.empty_start import PermitAction
-from ...engine.member_pods import change_permit
+from ...engine.pods.empty_start import PermitAction
+from ...engine.pods.member_pods import change_permit
 from ...engine.volumes.data_annotations_act import try_retain_volumes
 from ...k8s.client import Kube, require_statefulset
 from ...k8s.storage import locations

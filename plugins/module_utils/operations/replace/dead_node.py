@@ -10,13 +10,14 @@ from dataclasses import dataclass, field
 
 from ...base.aliases import Object
 from ...base.timing import Timing
-from ...cluster import content, members, names, scheduling
+from ...cluster import members, names
+from ...cluster.health import content
+from ...cluster.health.raft import HealthLimits
 from ...cluster.model import Health, Member, Observation, Pod, Reason
-from ...cluster.nodes import power_off
+from ...cluster.nodes import power_off, scheduling
 from ...cluster.nodes.drain import NodeLayout
 from ...cluster.nodes.power_off import REQUIRED_SILENCE_SECONDS
-from ...cluster.raft import HealthLimits
-from ...cluster.scheduling import is_out_of_service
+from ...cluster.nodes.scheduling import is_out_of_service
 from ...engine import model
 from ...engine.model import Hold, Stability, Wait
 

@@ -9,18 +9,18 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from ...base.aliases import Object
-from ...cluster.evaluation import evaluate_health
+from ...cluster.health.evaluation import evaluate_health
 from ...cluster.model import Observation
 from ...cluster.nodes import power_off
 from ...cluster.nodes.observe import read_node_layout
-from ...cluster.scheduling import is_out_of_service
+from ...cluster.nodes.scheduling import is_out_of_service
 from ...engine import model
 from ...engine.context import ModuleContext
 from ...engine.loop import Ending, Iteration, LoopOperation, LoopResult
 from ...engine.model import Stability, Wait
 from ...engine.observers import create_observer
 from ...engine.operation import Plan
-from ...engine.receipt import Receipt
+from ...engine.receipts.receipt import Receipt
 from ...k8s.client import require_statefulset
 from . import dead_node
 from .dead_node import DeadNodeOptions, DeadNodeState, EvictPod, LeftNode, TaintNode

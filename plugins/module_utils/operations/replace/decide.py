@@ -16,13 +16,15 @@ from dataclasses import replace
 
 from ...base.errors import end_sentence
 from ...base.reasons import get_rule
-from ...cluster import content, members, names
-from ...cluster.evaluation import compute_max_lag
+from ...cluster import members, names
+from ...cluster.health import content
+from ...cluster.health.evaluation import compute_max_lag
 from ...cluster.model import Health, Member, Observation, Reason, StatefulSetView
 from ...cluster.names import REPLACING_FINALIZER
 from ...cluster.volumes.model import PersistentVolumeView
-from ...engine import empty_start, model, raft_membership
+from ...engine import model, raft_membership
 from ...engine.model import Hold, Wait, build_stop_action_for_timeout
+from ...engine.pods import empty_start
 from ...engine.raft_membership import (
     JOIN_AWAITING_ADMISSION,
     JOIN_OUTSIDE_CLUSTER,

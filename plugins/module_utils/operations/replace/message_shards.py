@@ -5,9 +5,11 @@
 from __future__ import annotations
 
 from ...base.aliases import Object
-from ...cluster import content, names, shard_loss
+from ...cluster import names
+from ...cluster.health import content
 from ...cluster.model import Member, Observation, Reason
-from ...cluster.shard_loss import MessageLoss
+from ...cluster.volumes import shard_loss
+from ...cluster.volumes.shard_loss import MessageLoss
 from ...engine.model import Hold, Wait
 from ...server.shards import format_topics
 from .model import ReplaceOptions, ReplaceState

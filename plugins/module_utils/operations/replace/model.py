@@ -12,14 +12,14 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ...base.timing import Timing
+from ...cluster.health.raft import HealthLimits
 from ...cluster.model import Health, Member, Observation, Pod, Pvc, Reason
-from ...cluster.raft import HealthLimits
-from ...cluster.shard_loss import NO_SHARDS, ShardPlacement
 from ...cluster.volumes.model import PersistentVolumeView
+from ...cluster.volumes.shard_loss import NO_SHARDS, ShardPlacement
 from ...engine import model
-from ...engine.downtime_estimates import MAX_SEEDS_PER_RUN
-from ...engine.empty_start import PermitAction
 from ...engine.model import Hold, Wait
+from ...engine.pods.empty_start import PermitAction
+from ...engine.restarts.downtime_estimates import MAX_SEEDS_PER_RUN
 from ...records.state_annotations import ReplacementRecord
 
 

@@ -12,10 +12,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from ...cluster import names
-from ...engine import member_progress
-from ...engine.empty_start import PermitAction
 from ...engine.model import Wait
+from ...engine.pods.empty_start import PermitAction
 from ...engine.raft_membership import RaftMembership
+from ...engine.restarts import member_progress
 from ...records.state_annotations import PHASE_DONE, PHASE_LEFT, PHASE_RELEASED, PHASE_SEEDED
 from . import decide
 from .model import (

@@ -12,8 +12,8 @@ from ...base.errors import BadInput
 from ...base.options import ModuleOptions
 from ...broker import findings
 from ...broker.messages.shared_subscriptions import repair_after_membership_change
-from ...cluster.managed_broker import find_managed_broker, request_restart
-from ...cluster.shard_survey import read_shard_placement
+from ...cluster.broker.managed_broker import find_managed_broker, request_restart
+from ...cluster.volumes.shard_survey import read_shard_placement
 from ...engine.context import ModuleContext
 from ...engine.observers import create_observer
 from . import seed

@@ -10,25 +10,27 @@ from dataclasses import replace
 from ...base.aliases import Object
 from ...base.errors import Refused, call_or_return_failure, raise_first, report_changed_on_error
 from ...base.run_guard import sleep
-from ...cluster import evaluation, names, shard_loss
-from ...cluster.content import MIN_RATE_SAMPLE_SECONDS, WriteRate
+from ...cluster import names
+from ...cluster.health import evaluation
+from ...cluster.health.content import MIN_RATE_SAMPLE_SECONDS, WriteRate
 from ...cluster.members import find_member, is_pod_ready_at_ordinal
 from ...cluster.model import Member, Observation, Reason
 from ...cluster.observe import Observer
-from ...cluster.shard_loss import MessageLoss
-from ...cluster.shard_survey import read_shards_with_offsets
+from ...cluster.volumes import shard_loss
 from ...cluster.volumes.model import PersistentVolumeView, parse_persistent_volume
+from ...cluster.volumes.shard_loss import MessageLoss
+from ...cluster.volumes.shard_survey import read_shards_with_offsets
 from ...copies.seed_options import build_volume_copier, parse_discard_messages_option
 from ...engine import raft_membership
 from ...engine.context import ModuleContext
 from ...engine.loop import Ending, Iteration, LoopOperation, LoopResult
-from ...engine.message_watch import warn_before_stopping
+from ...engine.messages.message_watch import warn_before_stopping
 from ...engine.model import Stability
 from ...engine.new_pods.new_pod_check import check_member_restart
 from ...engine.observers import create_observer, create_operation_observer
 from ...engine.operation import Plan, run_operation
 from ...engine.raft_membership import ignore_unfinished_operation_problems
-from ...engine.restart_costs import read_replay_ms
+from ...engine.restarts.restart_costs import read_replay_ms
 from ...engine.stepwise import read_step_options
 from ...engine.volumes import data_annotations_act
 from ...records.names import format_pvc_name

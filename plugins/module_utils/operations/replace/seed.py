@@ -22,13 +22,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from ...cluster import content, held_logs, names
+from ...cluster import names
+from ...cluster.health import content, held_logs
 from ...cluster.model import Health, Member, Observation, Pvc, Reason
 from ...copies.commit_index import choose_voter_to_copy, find_members_missing_records
 from ...engine import raft_membership
-from ...engine.downtime_estimates import SEED_AGE_SECONDS
 from ...engine.model import Hold, Wait
 from ...engine.raft_membership import RaftMembership
+from ...engine.restarts.downtime_estimates import SEED_AGE_SECONDS
 from ...records.state_annotations import PHASE_HELD, PHASE_RELEASED, ReplacementRecord
 from ...server.profiles import SNAPSHOT_EMPTY, SNAPSHOT_KEEPS_DELETED
 from .model import (

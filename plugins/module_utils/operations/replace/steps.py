@@ -11,9 +11,10 @@ from collections.abc import Iterable
 
 from ...base.aliases import Object
 from ...base.reasons import get_rule
-from ...cluster import names, pvc_findings
+from ...cluster import names
 from ...cluster.model import Member, Pod, Pvc, Reason, StatefulSetView
 from ...cluster.names import REPLACING_FINALIZER
+from ...cluster.volumes import pvc_findings
 from ...cluster.volumes.model import PersistentVolumeView
 from ...engine import model
 from ...engine.model import Hold

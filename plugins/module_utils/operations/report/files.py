@@ -12,8 +12,8 @@ from collections.abc import Sequence
 from ...base import local_files
 from ...base.errors import BadInput, Refused
 from ...base.untrusted import decode_text_file
-from ...engine import receipts_and_events
-from ...engine.receipt import format_receipt_filename
+from ...engine.receipts import receipts_and_events
+from ...engine.receipts.receipt import format_receipt_filename
 from ...k8s.client import Kube
 from ...records.receipts import StoredReceipt, parse_stored_receipt
 from .model import OperationReport, build_operation_report

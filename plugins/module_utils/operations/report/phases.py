@@ -8,7 +8,7 @@ import itertools
 import typing as t
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from ...engine.receipt import STEP_PHASES
+from ...engine.receipts.receipt import STEP_PHASES
 from ...records.receipts import MemberState, StoredStep
 
 NEVER_REACHED = float("inf")

@@ -14,11 +14,11 @@ from ...base.aliases import Object
 from ...base.errors import Conflict, Forbidden, InvalidObject, PcError, Refused, raise_first
 from ...broker.runtime import lifecycle
 from ...cluster import names
-from ...cluster.managed_broker import find_managed_broker
+from ...cluster.broker.managed_broker import find_managed_broker
 from ...cluster.nodes import spread
 from ...cluster.nodes.observe import try_list_nodes
-from ...cluster.scheduling import has_node_in_service
-from ...engine import client_access
+from ...cluster.nodes.scheduling import has_node_in_service
+from ...engine.clients import client_access
 from ...engine.stepwise import build_member_pod_at_expected_revision
 from ...engine.volumes import pvc_writes
 from ...k8s.api_server_peers import ApiServerSource

@@ -24,10 +24,16 @@ from ...broker.storage import volume
 from ...broker.summary import show_steps
 from ...broker.users import user_store
 from ...broker.users.login import plan_login
-from ...cluster import broker_names
-from ...cluster.broker_names import BrokerSettings
-from ...cluster.broker_service import EXTERNAL_LABEL, INTERNAL_PORTS
-from ...cluster.managed_broker import Broker, find_managed_broker, read_broker, read_services, read_settings
+from ...cluster.broker import broker_names
+from ...cluster.broker.broker_names import BrokerSettings
+from ...cluster.broker.broker_service import EXTERNAL_LABEL, INTERNAL_PORTS
+from ...cluster.broker.managed_broker import (
+    Broker,
+    find_managed_broker,
+    read_broker,
+    read_services,
+    read_settings,
+)
 from ...cluster.model import Reason
 from ...cluster.observe import COMPARE_OFF
 from ...engine.context import ModuleContext

@@ -14,12 +14,13 @@ from dataclasses import dataclass, field, replace
 from ...backups import manifests
 from ...base.aliases import Object
 from ...base.errors import end_sentence
+from ...broker.listeners import certificate_copy
 from ...broker.members import Members
 from ...broker.runtime import last_working
 from ...broker.summary import show_steps
-from ...cluster import broker_names, certificate, certificate_copy
-from ...cluster.broker_names import BrokerSettings
-from ...cluster.managed_broker import find_managed_broker, request_restart
+from ...cluster.broker import broker_names, certificate
+from ...cluster.broker.broker_names import BrokerSettings
+from ...cluster.broker.managed_broker import find_managed_broker, request_restart
 from ...cluster.model import Reason
 from ...engine.context import ModuleContext
 from ...records.manifest import Manifest

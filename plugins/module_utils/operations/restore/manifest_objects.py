@@ -17,7 +17,7 @@ from ...base.aliases import Object
 from ...base.errors import Refused
 from ...cluster import names
 from ...cluster.layout import check_layout_is_known, get_layout
-from ...engine.client_access import build_patch_to_block_clients
+from ...engine.clients.client_access import build_patch_to_block_clients
 from ...k8s.api_server_peers import ApiServerSource, add_current_sources
 from ...k8s.objects import get_annotations
 from ...k8s.pod_references import find_configmap_and_secret_references

@@ -9,8 +9,9 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
 from ...base.timing import Timing
-from ...cluster import names, pvc_findings
+from ...cluster import names
 from ...cluster.model import Pod, Pvc, Reason, StatefulSetView
+from ...cluster.volumes import pvc_findings
 from ...cluster.volumes.model import PersistentVolumeView
 from ...engine import model
 from ...engine.model import Hold, Wait

@@ -16,7 +16,7 @@ from dataclasses import dataclass, replace
 from ...backups import manifests
 from ...base.aliases import Object
 from ...base.errors import Refused
-from ...cluster.broker_names import BROKER_ID, BROKER_LABEL
+from ...cluster.broker.broker_names import BROKER_ID, BROKER_LABEL
 from ...cluster.names import KEY_PREFIX, POD_NAME_LABEL, build_selector_labels, find_data_pvc_template
 from ...cluster.volumes import data_annotations, member_pvcs
 from ...cluster.volumes.kept import build_replacement_annotation

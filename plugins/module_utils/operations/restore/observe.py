@@ -11,14 +11,17 @@ from dataclasses import dataclass, field, replace
 
 from ...base.aliases import Object
 from ...base.errors import PcError, Refused
-from ...cluster import broker_outage, evaluation, pvc_holders, views
+from ...broker.runtime import broker_outage
 from ...cluster import names as cluster_names
-from ...cluster.managed_broker import Broker, find_managed_broker
+from ...cluster import views
+from ...cluster.broker.managed_broker import Broker, find_managed_broker
+from ...cluster.health import evaluation
+from ...cluster.health.raft import HealthLimits
 from ...cluster.model import Pod, Reason
 from ...cluster.observe import Observer
-from ...cluster.raft import HealthLimits
+from ...cluster.volumes import pvc_holders
 from ...cluster.volumes.model import parse_persistent_volume
-from ...engine import client_access
+from ...engine.clients import client_access
 from ...k8s.client import Kube
 from ...k8s.http.connections import MAX_POOL_CONNECTIONS
 from ...k8s.objects import get_owner_uids

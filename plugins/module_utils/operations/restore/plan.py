@@ -22,8 +22,8 @@ from ...cluster.names import (
     set_first_ordinal_on_profile,
 )
 from ...cluster.volumes.model import EBS_PROVISIONERS
-from ...engine.member_progress import format_wait_or_stop_line
 from ...engine.model import Hold, Wait
+from ...engine.restarts.member_progress import format_wait_or_stop_line
 from ...k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_quotas
 from ...k8s.storage.volume_commands import format_delete_pv_command
 from ...records.journal import RestoreJournal

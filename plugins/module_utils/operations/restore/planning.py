@@ -15,10 +15,10 @@ from ...base.errors import BadInput, Refused, raise_first
 from ...base.options import ModuleOptions
 from ...base.progress import Progress
 from ...base.reasons import get_hint
+from ...broker.runtime.moved_broker import raise_if_moved
 from ...cluster import names
-from ...cluster.broker_names import BROKER_ID
+from ...cluster.broker.broker_names import BROKER_ID
 from ...cluster.model import Observation, Reason
-from ...cluster.moved_broker import raise_if_moved
 from ...cluster.observe import Observer
 from ...cluster.volumes.kept import list_latest_kept_volumes
 from ...cluster.volumes.member_pvcs import is_guard_requested

@@ -17,8 +17,8 @@ from dataclasses import replace
 
 from ...base.errors import end_sentence
 from ...base.untrusted import parse_json
+from ...cluster.health.raft import get_leader_status_by_group
 from ...cluster.model import Health, Observation, Reason
-from ...cluster.raft import get_leader_status_by_group
 from ...copies.jobs import to_configmap_key
 from ...records.manifest import Manifest, Marker, RaftGroup
 from ...records.volumes import Volume

@@ -16,10 +16,10 @@ from ...backups.gaps import format_member_list
 from ...base.aliases import Object
 from ...base.errors import raise_first
 from ...cluster import names
-from ...cluster.broker_names import BROKER_ID
+from ...cluster.broker.broker_names import BROKER_ID
 from ...cluster.model import Reason
 from ...cluster.nodes.observe import try_list_nodes
-from ...cluster.scheduling import is_kubelet_silent, is_out_of_service
+from ...cluster.nodes.scheduling import is_kubelet_silent, is_out_of_service
 from ...cluster.volumes.observe import StorageObserver
 from ...cluster.volumes.shared_disks import check_copies_fit
 from ...engine.context import ModuleContext

@@ -9,10 +9,11 @@ import typing as t
 
 from ...base.aliases import Object
 from ...base.errors import FieldConflict, raise_first
-from ...cluster import history, members, report, views
+from ...cluster import history, members, views
+from ...cluster.health import report
 from ...cluster.model import Reason
 from ...engine.context import ModuleContext
-from ...engine.message_watch import warn_before_stopping
+from ...engine.messages.message_watch import warn_before_stopping
 from ...engine.operation import Plan
 from ...k8s.client import require_statefulset
 from ...records.manifest import Manifest

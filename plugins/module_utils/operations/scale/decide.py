@@ -7,13 +7,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from ...cluster import content, history, members, names, pvc_findings
+from ...cluster import history, members, names
+from ...cluster.health import content
 from ...cluster.members import check_no_update_in_progress
 from ...cluster.model import Reason
-from ...cluster.volumes import data_annotations
+from ...cluster.volumes import data_annotations, pvc_findings
 from ...engine import steps
-from ...engine.downtime_estimates import SEED_AGE_SECONDS
 from ...engine.model import Hold
+from ...engine.restarts.downtime_estimates import SEED_AGE_SECONDS
 from ...engine.steps import Action, Done, Patch, StepState
 from ...records import state_annotations
 from ...records.state_annotations import NO_ORDINAL, ScalingRecord

@@ -16,16 +16,18 @@ from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from ...base.aliases import Object
-from ...cluster import content, members, names
+from ...cluster import members, names
+from ...cluster.health import content
+from ...cluster.health.raft import get_leader_status_by_group
 from ...cluster.model import Member, Reason
-from ...cluster.raft import get_leader_status_by_group
 from ...cluster.volumes import member_pvcs
 from ...cluster.volumes.model import parse_persistent_volume
 from ...copies.commit_index import choose_voter_to_copy
-from ...engine import empty_start, raft_membership, steps
-from ...engine.downtime_estimates import MAX_SEEDS_PER_RUN
+from ...engine import raft_membership, steps
 from ...engine.model import Hold
+from ...engine.pods import empty_start
 from ...engine.raft_membership import JOIN_OUTSIDE_CLUSTER, JOIN_STALLED, RaftMembership
+from ...engine.restarts.downtime_estimates import MAX_SEEDS_PER_RUN
 from ...engine.steps import Action, ChangeVoters, Create, Patch, StepState, WriteAction
 from ...k8s.objects import get_annotations
 from ...k8s.storage.volume_specs import build_reclaim_policy_patch

@@ -12,23 +12,25 @@ from ...base.aliases import Object
 from ...base.errors import Conflict, FieldConflict, PcError, raise_first, retry_on_conflict
 from ...broker.findings import add_warning_if_outdated
 from ...broker.messages.shared_subscriptions import repair_after_membership_change
-from ...cluster import content, names, shard_loss, sizing
+from ...cluster import names
+from ...cluster.health import content, sizing
 from ...cluster.model import Member, Reason
 from ...cluster.observe import CONTAINER_NOT_STARTED
-from ...cluster.shard_loss import MessageLoss
-from ...cluster.shard_survey import read_shard_placement, read_shards_with_offsets
+from ...cluster.volumes import shard_loss
 from ...cluster.volumes.member_count import ManualScaling
+from ...cluster.volumes.shard_loss import MessageLoss
+from ...cluster.volumes.shard_survey import read_shard_placement, read_shards_with_offsets
 from ...copies.seed_options import build_volume_copier, parse_discard_messages_option
 from ...copies.snapshot_clone import VolumeCopier
 from ...engine.context import ModuleContext
-from ...engine.empty_start import PermitAction
-from ...engine.lease import check_for_unfinished_restore
+from ...engine.locking.lease import check_for_unfinished_restore
 from ...engine.loop import Iteration, LoopResult
 from ...engine.manual_scaling import detect_manual_scaling
-from ...engine.member_pods import change_permit
 from ...engine.new_pods import admission_checks
 from ...engine.operation import run_operation
-from ...engine.restart_costs import read_replay_ms
+from ...engine.pods.empty_start import PermitAction
+from ...engine.pods.member_pods import change_permit
+from ...engine.restarts.restart_costs import read_replay_ms
 from ...engine.steps import PV_KIND, Action, Patch, StepState, WriteAction
 from ...engine.stepwise import StepwiseOperation
 from ...engine.volumes.data_annotations_act import try_retain_volumes

@@ -16,9 +16,9 @@ import typing as t
 from dataclasses import dataclass
 
 from ...base.errors import end_sentence
-from ...cluster import shard_loss
 from ...cluster.model import Reason
-from ...cluster.shard_loss import NO_SHARDS, ShardPlacement
+from ...cluster.volumes import shard_loss
+from ...cluster.volumes.shard_loss import NO_SHARDS, ShardPlacement
 from ...engine import steps
 from ...engine.model import Hold, Wait
 from ...engine.steps import Action, ChangeVoters, StepState

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 
 from ...base.aliases import Object, Options
 from ...base.version import COLLECTION_VERSION
-from ...cluster.broker_names import get_credentials_name, get_pod_name
+from ...cluster.broker.broker_names import get_credentials_name, get_pod_name
 from ...cluster.names import KEY_PREFIX, get_cronjob_name, get_pushgateway_name
 from ...cluster.schedule_names import CLUSTER_LABEL, CONTAINER, JOB_VARIABLE, VERSION_ANNOTATION, build_labels
 from ...k8s.rbac import needs, table

@@ -16,9 +16,10 @@ from ...backups.store import BackupStore
 from ...base.aliases import Object
 from ...base.errors import BadInput, Forbidden, InvalidObject, Refused
 from ...base.untrusted import read_record
-from ...cluster import broker_names, names, schedule_names
-from ...cluster.custom_checks import CustomChecks
-from ...cluster.managed_broker import find_managed_broker
+from ...cluster import names, schedule_names
+from ...cluster.broker import broker_names
+from ...cluster.broker.managed_broker import find_managed_broker
+from ...cluster.health.custom_checks import CustomChecks
 from ...cluster.model import Reason
 from ...cluster.object_defaults import OBJECT_DEFAULTS_SPEC
 from ...cluster.scrapers import choose_scrapers

@@ -11,7 +11,7 @@ from functools import partial
 
 from ...base.aliases import Object
 from ...cluster import views
-from ...cluster.agent_status import PROBLEM_CODES, check_agent
+from ...cluster.health.agent_status import PROBLEM_CODES, check_agent
 from ...cluster.history import has_unfinished_rollout
 from ...cluster.model import Reason
 from ...k8s.client import Kube

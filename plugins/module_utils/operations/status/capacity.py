@@ -7,8 +7,9 @@ from __future__ import annotations
 import typing as t
 
 from ...base.aliases import Object
-from ...cluster import sizing, views
-from ...cluster.managed_broker import Broker
+from ...cluster import views
+from ...cluster.broker.managed_broker import Broker
+from ...cluster.health import sizing
 from ...cluster.model import Observation, Reason
 from ...cluster.related_objects import read_node_statistics
 from ...engine.context import ModuleContext

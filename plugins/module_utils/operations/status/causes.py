@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from ...base.aliases import Object
 from ...base.errors import PcError
-from ...cluster.advice import adapt_hints_to_cluster
+from ...cluster.health.advice import adapt_hints_to_cluster
 from ...cluster.members import find_unfinished_offline_upgrade
 from ...cluster.model import Health, Observation, Reason
 from ...cluster.names import is_terminating

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from ...base.aliases import Object
-from ...cluster.report import align_columns, format_duration_in_one_unit
+from ...cluster.health.report import align_columns, format_duration_in_one_unit
 
 # Worst first. A cluster that could not be checked may have any problem, including an outage.
 STATES = ("down", "unknown", "unhealthy", "warning", "hibernated", "healthy")

@@ -13,12 +13,12 @@ from dataclasses import dataclass, field
 from ...base.aliases import Object
 from ...base.errors import Forbidden, PcError, Refused
 from ...base.wait import describe_wait, wait_scope
+from ...broker.listeners.certificate_rules import check_served_certificate
 from ...broker.messages.placement_findings import RESTART_HINT
-from ...cluster.broker_names import BROKER_ID, get_pod_name
-from ...cluster.broker_service import EXTERNAL_LABEL
-from ...cluster.certificate import parse_facts
-from ...cluster.certificate_rules import check_served_certificate
-from ...cluster.managed_broker import Broker
+from ...cluster.broker.broker_names import BROKER_ID, get_pod_name
+from ...cluster.broker.broker_service import EXTERNAL_LABEL
+from ...cluster.broker.certificate import parse_facts
+from ...cluster.broker.managed_broker import Broker
 from ...cluster.model import Reason
 from ...engine.clients.model import ProbeDisconnected, ProbeFailure, ProbeUnusable
 from ...engine.clients.pod_stream import read_served_certificate

@@ -17,17 +17,17 @@ from ...broker.members import Members, build_members
 from ...broker.messages import shared_subscriptions
 from ...broker.messages.topics import list_shards
 from ...broker.runtime.agent_metrics import read_agent_metrics
+from ...broker.runtime.broker_outage import find_outage
+from ...broker.runtime.moved_broker import check_not_moved
 from ...broker.storage.volume import check_not_lost
-from ...cluster import broker_names
-from ...cluster.broker_outage import find_outage
-from ...cluster.managed_broker import Broker
+from ...cluster.broker import broker_names
+from ...cluster.broker.managed_broker import Broker
 from ...cluster.model import Observation, Reason
-from ...cluster.moved_broker import check_not_moved
 from ...cluster.observe import Observer
-from ...engine import message_risk, message_watch
 from ...engine.clients.model import NoBrokerRegistered, ProbeDisconnected, ProbeUnusable
 from ...engine.context import ModuleContext
-from ...engine.message_placement import read_broker_config
+from ...engine.messages import message_risk, message_watch
+from ...engine.messages.message_placement import read_broker_config
 from ...server.mqtt_calls import MqttClient
 from ...server.shards import Shard
 from ...server.write_failures import read_statistics

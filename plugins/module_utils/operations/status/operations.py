@@ -12,12 +12,12 @@ from ...base.timestamps import parse_timestamp
 from ...base.untrusted import try_parse_record
 from ...cluster import names
 from ...cluster.model import Health, Observation
-from ...engine import lease_rules
+from ...engine.locking import lease_rules
 from ...k8s.objects import get_annotations
 from ...records.annotations import LastRun
 from ...records.receipts import StoredReceipt
 
-RECORDED_OPERATIONS = ("backup", "drill")  # these write no receipt; see engine/last_runs.py
+RECORDED_OPERATIONS = ("backup", "drill")  # these write no receipt; see engine/receipts/last_runs.py
 FAILED_STATES = ("failed", "held")
 # The StatefulSet has these annotations only between the first and the last write of an operation.
 PROGRESS_ANNOTATIONS = (

@@ -9,17 +9,17 @@ import typing as t
 from ...base.aliases import Object
 from ...base.errors import call_or_return_failure
 from ...base.redact import sanitize_line
-from ...cluster import report
-from ...cluster.advice import postpone_playbook_hints
-from ...cluster.evaluation import evaluate_health
+from ...cluster.health import report
+from ...cluster.health.advice import postpone_playbook_hints
+from ...cluster.health.evaluation import evaluate_health
 from ...cluster.model import Reason
 from ...cluster.nodes import observe, outage
-from ...cluster.shard_survey import read_shards_with_offsets
+from ...cluster.volumes.shard_survey import read_shards_with_offsets
 from ...engine.context import ModuleContext
 from ...engine.network_test.rules import warn_if_test_is_due
 from ...engine.network_test.run import read_member_ports
 from ...engine.observers import build_health_limits, create_observer
-from ...engine.restart_costs import read_restart_costs
+from ...engine.restarts.restart_costs import read_restart_costs
 from ...k8s.client import require_statefulset
 from .causes import find_unfinished_restore
 

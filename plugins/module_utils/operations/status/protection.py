@@ -13,9 +13,9 @@ from ...backups.local_snapshots import warn_about_snapshots_on_nodes
 from ...backups.manifests import StoredBackup
 from ...base.aliases import Object
 from ...base.timestamps import parse_timestamp
+from ...cluster.health.raft import get_leader_status_by_group
+from ...cluster.health.report import format_duration_in_one_unit
 from ...cluster.model import Health, Observation, Reason
-from ...cluster.raft import get_leader_status_by_group
-from ...cluster.report import format_duration_in_one_unit
 from ...records.signed_manifest import SigningKeys
 
 HOUR, DAY = 3600, 86400

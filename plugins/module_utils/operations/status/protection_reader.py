@@ -13,7 +13,7 @@ from ...base.errors import BadInput, Forbidden, PcError, call_or_return_failure
 from ...cluster import names
 from ...cluster.model import Health, Observation, Reason
 from ...engine.context import ModuleContext
-from ...engine.receipts_and_events import list_stored_receipts
+from ...engine.receipts.receipts_and_events import list_stored_receipts
 from ...records.signed_manifest import SigningKeys
 from .operations import RECORDED_OPERATIONS, summarize_operations
 from .protection import (

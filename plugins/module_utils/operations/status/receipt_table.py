@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ...base.aliases import Object
-from ...cluster.report import align_columns
+from ...cluster.health.report import align_columns
 from ...records.receipts import StoredReceipt
 from ...server.versions import parse_image_tag
 

@@ -11,7 +11,7 @@ from ...broker.findings import check_release
 from ...cluster import history
 from ...cluster.members import find_unfinished_offline_upgrade
 from ...engine.context import ModuleContext
-from ...engine.receipts_and_events import list_stored_receipts
+from ...engine.receipts.receipts_and_events import list_stored_receipts
 from ...k8s.client import require_statefulset
 from . import receipt_table
 

@@ -15,20 +15,21 @@ from ...base.options import ModuleOptions
 from ...base.redact import sanitize_line
 from ...base.timing import STUCK_TIMEOUT_SPEC
 from ...base.wait import Clock, StuckDetector, WaitResult, describe_wait_by_reasons, wait_until_stable
-from ...cluster import evaluation, held_logs, report, shard_loss
-from ...cluster.advice import put_unfinished_operation_first
-from ...cluster.broker_outage import build_view
-from ...cluster.custom_checks import CustomChecks
-from ...cluster.findings import list_client_stall_warnings, tolerate_missing_volume_stats
-from ...cluster.managed_broker import find_managed_broker
+from ...broker.runtime.broker_outage import build_view
+from ...cluster.broker.managed_broker import find_managed_broker
+from ...cluster.health import evaluation, held_logs, report
+from ...cluster.health.advice import put_unfinished_operation_first
+from ...cluster.health.custom_checks import CustomChecks
+from ...cluster.health.findings import list_client_stall_warnings, tolerate_missing_volume_stats
+from ...cluster.health.policy_reader import check_network_policy
+from ...cluster.health.raft import MAX_LAG_SPEC, HealthLimits
 from ...cluster.model import Health, Observation, Reason
 from ...cluster.observe import COMPARE_AUTO, COMPARE_FULL, COMPARE_OFF, Observer
-from ...cluster.policy_reader import check_network_policy
-from ...cluster.pvc_findings import DEFAULT_MIN_FREE_PERCENT
-from ...cluster.raft import MAX_LAG_SPEC, HealthLimits
-from ...cluster.shard_survey import read_shards_with_offsets
-from ...engine import message_placement
+from ...cluster.volumes import shard_loss
+from ...cluster.volumes.pvc_findings import DEFAULT_MIN_FREE_PERCENT
+from ...cluster.volumes.shard_survey import read_shards_with_offsets
 from ...engine.context import ModuleContext
+from ...engine.messages import message_placement
 from ...engine.observers import create_observer
 from ...migrate import stamp
 from ...render import member_duties, node_address

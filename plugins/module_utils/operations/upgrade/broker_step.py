@@ -11,7 +11,7 @@ from ...base.aliases import Object
 from ...base.errors import PcError
 from ...broker.findings import add_warning_if_outdated
 from ...broker.runtime import outages
-from ...cluster.managed_broker import Broker, find_managed_broker, read_settings
+from ...cluster.broker.managed_broker import Broker, find_managed_broker, read_settings
 from ...engine.context import ModuleContext
 from ...engine.operation import run_operation
 from ...k8s.client import require_statefulset

@@ -10,6 +10,7 @@ from dataclasses import replace
 
 from ...base.reasons import get_rule
 from ...base.timestamps import parse_timestamp
+from ...cluster.health.raft import get_leader_status_by_group, is_following_leader
 from ...cluster.members import (
     can_controller_update_member,
     can_update_in_any_order,
@@ -21,8 +22,7 @@ from ...cluster.members import (
     list_outdated_members,
 )
 from ...cluster.model import Health, Member, Observation, StatefulSetView
-from ...cluster.pvc_findings import needs_remount_to_resize
-from ...cluster.raft import get_leader_status_by_group, is_following_leader
+from ...cluster.volumes.pvc_findings import needs_remount_to_resize
 from ...engine.model import Stability
 from ...server.metrics import has_quorum
 

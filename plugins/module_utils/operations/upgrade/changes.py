@@ -9,9 +9,10 @@ import typing as t
 
 from ...base.aliases import Object, Options
 from ...base.options import ModuleOptions
-from ...cluster import object_defaults, sizing
+from ...cluster import object_defaults
+from ...cluster.health import sizing
 from ...cluster.object_defaults import ObjectDefaults
-from ...engine.resize_rules import is_resource_only_change
+from ...engine.restarts.resize_rules import is_resource_only_change
 from ...k8s.option_validation import validate_resources
 from ...render import config, field_ownership, probes, settings
 from ...render.admin_credentials import MQTT_PASSWORD_PATH

@@ -11,7 +11,7 @@ from ...base.reasons import get_rule
 from ...base.run_guard import sleep
 from ...cluster.model import Health, Observation, Reason
 from ...cluster.names import CLIENTS_FLOWED_ANNOTATION
-from ...cluster.shard_loss import rank_members_for_listing_shards
+from ...cluster.volumes.shard_loss import rank_members_for_listing_shards
 from ...engine.clients.broker_lookup import BrokerLookup
 from ...engine.clients.model import NoBrokerRegistered
 from ...engine.clients.probe import ClientProbe

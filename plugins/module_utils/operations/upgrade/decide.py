@@ -21,8 +21,9 @@ from dataclasses import dataclass, field, replace
 from ...base.errors import end_sentence
 from ...base.reasons import get_rule
 from ...base.timing import Timing
-from ...cluster import content, held_logs, members
-from ...cluster.evaluation import compute_max_lag
+from ...cluster import members
+from ...cluster.health import content, held_logs
+from ...cluster.health.evaluation import compute_max_lag
 from ...cluster.model import Health, Member, Observation, Reason, StatefulSetView
 from ...cluster.names import STAGED_ANNOTATION
 from ...engine import model

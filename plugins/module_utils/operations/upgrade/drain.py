@@ -10,7 +10,8 @@ from dataclasses import replace
 from ...base.aliases import Object
 from ...base.errors import BadInput, Refused, raise_first, report_changed_on_error
 from ...base.options import ModuleOptions
-from ...cluster import report, views
+from ...cluster import views
+from ...cluster.health import report
 from ...cluster.model import Reason
 from ...cluster.nodes import drain
 from ...cluster.nodes.observe import read_node_layout

@@ -16,11 +16,11 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Mapping, Sequence
 
-from ...cluster import held_logs
 from ...cluster import members as cluster_members
-from ...cluster.content import format_write_rate_warning
+from ...cluster.health import held_logs
+from ...cluster.health.content import format_write_rate_warning
 from ...cluster.model import Health, Observation
-from ...engine.downtime_estimates import RestartCosts
+from ...engine.restarts.downtime_estimates import RestartCosts
 from ...server.versions import parse_image_tag
 from . import candidates
 

@@ -12,11 +12,11 @@ from ...base.errors import raise_first
 from ...broker.members import read_members
 from ...broker.messages.retention import read_stored_seconds
 from ...cluster import views
+from ...cluster.broker.managed_broker import find_managed_broker
 from ...cluster.image_facts import ImageFacts
-from ...cluster.managed_broker import find_managed_broker
 from ...engine.context import ModuleContext
 from ...engine.new_pods.image_digests import list_running_images
-from ...engine.resize_rules import is_resource_only_change
+from ...engine.restarts.resize_rules import is_resource_only_change
 from ...k8s.objects import replace_pod_template
 from ...server.command import list_duties
 from . import checks, stage

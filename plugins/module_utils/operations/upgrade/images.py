@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from ...base.aliases import Object
 from ...cluster.model import Pod
 from ...cluster.names import KEY_PREFIX
-from ...engine.pending_pods import IMAGE_UNAVAILABLE_REASONS
+from ...engine.pods.pending_pods import IMAGE_UNAVAILABLE_REASONS
 from ...k8s.objects import get_container_status, get_exit_code
 from ...render.pod_specs import build_helper_pod, build_short_lived_pod_spec
 from ...server.profiles import Profile

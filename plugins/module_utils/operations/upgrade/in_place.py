@@ -10,8 +10,8 @@ from ...base.aliases import Object
 from ...base.errors import Conflict, end_sentence
 from ...cluster import history, members, views
 from ...cluster.model import Observation, Pod, StatefulSetView
-from ...engine import image_switch
 from ...engine.context import ModuleContext
+from ...engine.restarts import image_switch
 
 
 def describe_plan(old: Object, new: Object) -> list[str]:

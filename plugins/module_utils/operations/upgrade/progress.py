@@ -7,22 +7,22 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
-from ...cluster.evaluation import compute_max_lag
+from ...cluster.health.evaluation import compute_max_lag
 from ...cluster.members import find_member, is_up_to_date
 from ...cluster.model import Health, Member, Observation
-from ...engine.member_progress import (
-    MEMBER_DOWN_STATES,
-    describe_member_state,
-    format_elapsed_time,
-    format_wait_or_stop_line,
-)
 from ...engine.model import Hold, Stability, Wait
-from ...engine.receipt import (
+from ...engine.receipts.receipt import (
     MemberRestartRecord,
     MemberStatus,
     RaftLeaderChange,
     append_replication_lag_point,
     collect_raft_group_statuses,
+)
+from ...engine.restarts.member_progress import (
+    MEMBER_DOWN_STATES,
+    describe_member_state,
+    format_elapsed_time,
+    format_wait_or_stop_line,
 )
 from ...server.versions import parse_image_tag
 from .decide import Action, ReachedTarget, Restart, RestoreStrategy, SwitchImage, Updated

@@ -15,7 +15,7 @@ from ...base.aliases import Log, Object
 from ...base.errors import InvalidObject, PcError, Refused, Unreachable, end_sentence
 from ...base.wait import describe_wait, poll_until_timeout
 from ...cluster.views import parse_pod
-from ...engine import helper_pods
+from ...engine.pods import helper_pods
 from ...k8s.client import Kube
 from ...server.profiles import Profile, find_server_container
 from . import images

@@ -12,13 +12,13 @@ from dataclasses import replace
 from ...base.errors import call_or_return_failure
 from ...cluster.model import Health, Observation, Reason
 from ...cluster.volumes.data_annotations import build_pvc_annotations_from_members
-from ...engine import receipt, receipts_and_events
+from ...engine.clients.write_probe import INTERVAL_SECONDS, WriteProbe
 from ...engine.context import ModuleContext
 from ...engine.loop import LoopResult
-from ...engine.receipt import Receipt
-from ...engine.restart_costs import read_restart_costs
+from ...engine.receipts import receipt, receipts_and_events
+from ...engine.receipts.receipt import Receipt
+from ...engine.restarts.restart_costs import read_restart_costs
 from ...engine.volumes.pvc_writes import write_data_annotations
-from ...engine.write_probe import INTERVAL_SECONDS, WriteProbe
 from .client_gate import ClientGate
 from .decide import Action, ReplacePod, Restart, UpgradeOptions, UpgradeState
 from .forecast import estimate_remaining_restart_disruption

@@ -17,7 +17,7 @@ from ...cluster import members
 from ...cluster.model import Reason
 from ...engine import steps
 from ...engine.model import Hold
-from ...engine.resize_rules import (
+from ...engine.restarts.resize_rules import (
     get_actual_resources,
     get_kubelet_objection,
     get_server_resources,

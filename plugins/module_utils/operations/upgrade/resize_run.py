@@ -10,10 +10,10 @@ from ...base.aliases import Object
 from ...base.errors import end_sentence
 from ...cluster import history, views
 from ...cluster.model import Reason
-from ...engine import resize_rules
 from ...engine.context import ModuleContext
 from ...engine.operation import run_operation
-from ...engine.pod_resize import cancel_resize, explain_why_pods_cannot_resize, request_resize
+from ...engine.restarts import resize_rules
+from ...engine.restarts.pod_resize import cancel_resize, explain_why_pods_cannot_resize, request_resize
 from ...engine.steps import Action, StepState, WriteAction
 from ...engine.stepwise import StepwiseOperation
 from ...render.pod_specs import REVISION_LABEL

@@ -12,12 +12,12 @@ from ...base.errors import Refused, raise_first
 from ...cluster import history, members
 from ...cluster.model import Observation
 from ...engine.context import ModuleContext
-from ...engine.downtime_estimates import RestartCosts
-from ...engine.message_watch import warn_before_stopping
+from ...engine.locking.service_removal import forecast_client_stall
+from ...engine.messages.message_watch import warn_before_stopping
 from ...engine.new_pods.new_pod_check import check_member_restart
 from ...engine.operation import Plan
-from ...engine.restart_costs import read_restart_costs
-from ...engine.service_removal import forecast_client_stall
+from ...engine.restarts.downtime_estimates import RestartCosts
+from ...engine.restarts.restart_costs import read_restart_costs
 from ...k8s.client import require_statefulset
 from . import checks, forecast, restart, stage
 from .moves.volume_keeper import can_keep_volumes_mounted

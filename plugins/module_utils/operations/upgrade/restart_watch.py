@@ -9,10 +9,11 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 
 from ...base.errors import Unreachable
-from ...cluster import evaluation, members
+from ...cluster import members
+from ...cluster.health import evaluation
+from ...cluster.health.raft import HealthLimits
 from ...cluster.model import Member, Observation
 from ...cluster.observe import Observer
-from ...cluster.raft import HealthLimits
 from ...engine import model
 from ...engine.context import ModuleContext
 from ...engine.loop import Iteration

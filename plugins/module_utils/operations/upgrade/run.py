@@ -14,8 +14,8 @@ from dataclasses import replace
 from ...base.aliases import Object
 from ...base.errors import BadInput
 from ...base.timing import STABLE_SECONDS, read_timing_options
-from ...cluster import evaluation, report
-from ...cluster.content import has_incomplete_snapshots
+from ...cluster.health import evaluation, report
+from ...cluster.health.content import has_incomplete_snapshots
 from ...cluster.members import find_member
 from ...cluster.model import Health, Observation, Reason
 from ...cluster.names import STAGED_ANNOTATION
@@ -26,8 +26,8 @@ from ...engine.model import Hold, Stability, Wait
 from ...engine.new_pods.new_pod_check import check_member_restart
 from ...engine.observers import build_health_limits, create_operation_observer
 from ...engine.operation import Plan
-from ...engine.receipt import Receipt
-from ...engine.restart_costs import read_max_downtime_seconds
+from ...engine.receipts.receipt import Receipt
+from ...engine.restarts.restart_costs import read_max_downtime_seconds
 from ...render.active_config import close_unused_engine_ports
 from .act import UpdateExecutor, get_final_state_and_reason, is_final_state_recorded
 from .candidates import count_ready_time_as_stable

@@ -10,7 +10,8 @@ from dataclasses import dataclass
 from ...base.aliases import Object
 from ...base.errors import Refused
 from ...base.wait import Clock, wait_until_stable
-from ...cluster import evaluation, sizing, views
+from ...cluster import views
+from ...cluster.health import evaluation, sizing
 from ...cluster.image_facts import ImageFacts
 from ...cluster.model import Health, Observation
 from ...cluster.names import STAGED_ANNOTATION

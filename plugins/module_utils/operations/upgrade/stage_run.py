@@ -10,19 +10,20 @@ from dataclasses import replace
 
 from ...base.aliases import Object
 from ...base.errors import raise_first
-from ...cluster import members, sizing, views
-from ...cluster.advice import adapt_hints_to_cluster
+from ...cluster import members, views
+from ...cluster.health import sizing
+from ...cluster.health.advice import adapt_hints_to_cluster
 from ...cluster.image_facts import ImageFacts
 from ...cluster.model import Health, Observation
 from ...engine.context import ModuleContext
-from ...engine.lock import raise_if_restore_unfinished
+from ...engine.locking.lock import raise_if_restore_unfinished
+from ...engine.locking.service_removal import forecast_client_stall
 from ...engine.manual_scaling import detect_manual_scaling
-from ...engine.message_watch import warn_before_stopping
+from ...engine.messages.message_watch import warn_before_stopping
 from ...engine.new_pods.placeholders import FitCheck
 from ...engine.operation import Operation, Plan
-from ...engine.resize_rules import is_resource_only_change
-from ...engine.restart_costs import read_restart_costs
-from ...engine.service_removal import forecast_client_stall
+from ...engine.restarts.resize_rules import is_resource_only_change
+from ...engine.restarts.restart_costs import read_restart_costs
 from ...k8s.client import require_statefulset
 from ...migrate import stamp
 from ...render import active_config, agent, member_duties, settings

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 
 from ...base.aliases import Object, Options
 from ...base.errors import BadInput, Refused
-from ...cluster.server_files import TLS_DIR
+from ...cluster.broker.server_files import TLS_DIR
 from ...server import defaults, toml
 from ...server.config_keys import KEYS_BY_PROFILE
 from ...server.listeners import MQTT, MQTTS

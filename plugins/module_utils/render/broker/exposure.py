@@ -9,8 +9,8 @@ from collections.abc import Collection, Iterable, Mapping
 
 from ...base.aliases import Object
 from ...base.errors import BadInput
-from ...cluster.broker_names import BrokerSettings
-from ...cluster.broker_service import (
+from ...cluster.broker.broker_names import BrokerSettings
+from ...cluster.broker.broker_service import (
     HAS_INTERNAL_NAME,
     INTERNAL_PORTS,
     METADATA_FIELDS,

@@ -11,10 +11,12 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from ...base.aliases import Object
-from ...cluster import broker_names, broker_service, names, object_defaults, sizing
-from ...cluster.broker_names import BROKER_ID, BROKER_LABEL, BrokerSettings
+from ...cluster import names, object_defaults
+from ...cluster.broker import broker_names, broker_service
+from ...cluster.broker.broker_names import BROKER_ID, BROKER_LABEL, BrokerSettings
+from ...cluster.broker.server_files import TLS_DIR
+from ...cluster.health import sizing
 from ...cluster.member_addresses import format_service_name
-from ...cluster.server_files import TLS_DIR
 from ...k8s.security import CONTAINER_SECURITY_CONTEXT
 from ...server.listeners import parse_pod_ports
 from .. import admin_credentials, network

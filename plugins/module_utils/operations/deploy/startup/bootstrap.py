@@ -33,7 +33,7 @@ from ....cluster.names import (
     KEY_PREFIX,
     get_bootstrap_replica_count,
 )
-from ....engine import empty_start
+from ....engine.pods import empty_start
 from ....k8s.objects import get_annotations
 from ....render import config
 from ....render.preserved_settings import ConfigFiles, parse_config

@@ -13,16 +13,18 @@ from ....base.errors import Conflict, Refused, Unreachable, retry_on_conflict
 from ....base.reasons import get_rule
 from ....base.timing import STEP_TIMEOUT_SECONDS, STUCK_TIMEOUT_SPEC, Timing
 from ....base.wait import StuckDetector, poll_until_timeout
-from ....cluster import evaluation, names, report, volume_guard
+from ....cluster import names
+from ....cluster.health import evaluation, report
 from ....cluster.model import Health, Observation, Reason, StatefulSetView
+from ....cluster.volumes import volume_guard
 from ....engine import model
 from ....engine.context import ModuleContext
-from ....engine.empty_start import PermitAction
 from ....engine.loop import Iteration, LoopOperation, build_stop_error
-from ....engine.member_pods import change_permit
 from ....engine.model import Hold
 from ....engine.observers import build_health_limits, create_observer
 from ....engine.operation import Plan
+from ....engine.pods.empty_start import PermitAction
+from ....engine.pods.member_pods import change_permit
 from ....engine.steps import Done
 from ....k8s.client import Kube
 from ....k8s.storage.pvc_deletion import PVC_KIND, delete_pvc_and_its_volume

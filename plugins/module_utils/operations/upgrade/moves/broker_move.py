@@ -11,8 +11,8 @@ from ....base.errors import Refused
 from ....broker.members import read_members
 from ....broker.runtime import lifecycle
 from ....broker.storage import volume
-from ....cluster import node_search, scheduling
-from ....cluster.managed_broker import Broker, find_managed_broker, read_pvc
+from ....cluster.broker.managed_broker import Broker, find_managed_broker, read_pvc
+from ....cluster.nodes import node_search, scheduling
 from ....cluster.nodes.drain import can_return_to_node
 from ....engine.context import ModuleContext
 from ....engine.operation import Operation, Plan

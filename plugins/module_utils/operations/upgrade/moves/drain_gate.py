@@ -8,8 +8,9 @@ import time
 
 from ....base.errors import Refused
 from ....base.wait import describe_wait_by_reasons, wait_scope
-from ....cluster import evaluation, members
-from ....cluster.content import MIN_RATE_SAMPLE_SECONDS, SUSTAINED_RATE_SAMPLES, select_tightest_log
+from ....cluster import members
+from ....cluster.health import evaluation
+from ....cluster.health.content import MIN_RATE_SAMPLE_SECONDS, SUSTAINED_RATE_SAMPLES, select_tightest_log
 from ....cluster.model import Health, Observation
 from ....engine import model
 from ....engine.context import ModuleContext

@@ -7,9 +7,9 @@ from __future__ import annotations
 from ....base.aliases import Object
 from ....base.errors import InvalidObject, Refused, TimedOut, end_sentence
 from ....cluster.model import Member
-from ....engine import helper_pods
 from ....engine.context import ModuleContext
-from ....engine.pending_pods import is_idle
+from ....engine.pods import helper_pods
+from ....engine.pods.pending_pods import is_idle
 from ....k8s.client import require_statefulset
 from ....render import pod_specs
 from . import move_pods

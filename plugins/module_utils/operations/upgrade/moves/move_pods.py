@@ -11,7 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from ....base.aliases import Object
-from ....cluster.scheduling import HOSTNAME_LABEL
+from ....cluster.nodes.scheduling import HOSTNAME_LABEL
 from ....render import pod_specs
 from ....server.profiles import Profile
 

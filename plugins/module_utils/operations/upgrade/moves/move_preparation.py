@@ -10,13 +10,13 @@ from collections.abc import Iterable, Sequence
 from ....base.aliases import Log, Object
 from ....base.errors import PcError, Unreachable, end_sentence
 from ....cluster import members, views
-from ....cluster.content import has_incomplete_snapshots
+from ....cluster.health.content import has_incomplete_snapshots
 from ....cluster.model import Observation
 from ....cluster.nodes.drain import MemberMove, NodeLayout
 from ....cluster.nodes.observe import read_node_layout
 from ....engine.context import ModuleContext
-from ....engine.downtime_estimates import RestartCosts
-from ....engine.restart_costs import read_restart_costs
+from ....engine.restarts.downtime_estimates import RestartCosts
+from ....engine.restarts.restart_costs import read_restart_costs
 from ....k8s.client import require_statefulset
 from .. import images
 from ..pull import pre_pull_image

@@ -12,12 +12,13 @@ import typing as t
 from collections.abc import Iterable
 
 from ....base.aliases import Object
-from ....cluster import members, scheduling
+from ....cluster import members
 from ....cluster.model import Member, Observation
-from ....cluster.next_pod import predict_pod
+from ....cluster.nodes import scheduling
 from ....cluster.nodes.drain import MemberMove, NodeLayout
-from ....cluster.pvc_findings import needs_remount_to_resize
-from ....engine.downtime_estimates import RestartCosts
+from ....cluster.nodes.next_pod import predict_pod
+from ....cluster.volumes.pvc_findings import needs_remount_to_resize
+from ....engine.restarts.downtime_estimates import RestartCosts
 
 DETACHED_MOVE_SECONDS = 60.0  # the downtime to assume for a member whose volume must be detached
 MOVE_SAFETY_FACTOR, MIN_MOVE_MARGIN_SECONDS = 1.25, 5.0  # for any other move

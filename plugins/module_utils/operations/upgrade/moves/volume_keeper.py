@@ -14,7 +14,7 @@ from collections.abc import Container, Iterable, Iterator
 
 from ....base.aliases import Object
 from ....base.errors import InvalidObject, TimedOut, Unreachable
-from ....cluster.content import has_incomplete_snapshots
+from ....cluster.health.content import has_incomplete_snapshots
 from ....cluster.model import Member, Observation
 from ....cluster.names import MOUNT_ROLE
 from ....cluster.nodes.observe import read_node_layout

@@ -13,7 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backups 
     retention,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput, Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import evaluation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.backup import plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.status import protection
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.manifest import (

@@ -16,7 +16,7 @@ from collections.abc import Callable
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base import compat
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import MissingLibrary
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import custom_checks
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import custom_checks
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import connections, transport
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
     list_backticked_texts,

@@ -10,10 +10,8 @@ from dataclasses import replace
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base import reasons
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput, Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    pvc_findings,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes import pvc_findings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.loop import build_stop_error
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
     UNREADABLE_REPLACEMENT,

@@ -31,15 +31,16 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.base.err
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.timing import Timing
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import helper_pods, lease
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.context import ModuleContext
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.lock import ClusterLock
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.locking import lease
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.locking.lock import ClusterLock
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.loop import LoopOperation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.operation import (
     Operation,
     Plan,
     run_operation,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.pods import helper_pods
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.backup.cold import (
     ColdBackupScaler,

@@ -5,12 +5,14 @@
 import json
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.runtime import outages
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker.broker_names import (
     RESTART_ANNOTATION,
     STOPPED_ANNOTATION,
     SUBSCRIBED_ANNOTATION,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker.managed_broker import (
+    Broker,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.listeners import MQTT
 
 NOT_READY_SINCE = 1767225600  # the time in the pod's condition

@@ -8,16 +8,13 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.reasons import RULES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    advice,
-    names,
-    pvc_findings,
-    report,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import advice, report
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.evaluation import (
     evaluate_health,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Health, Reason
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes import pvc_findings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.steps import StepState
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
     list_backticked_texts,

@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import agent_status
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import agent_status
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import missing_records
 
 

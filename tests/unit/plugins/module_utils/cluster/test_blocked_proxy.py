@@ -8,8 +8,8 @@ import dataclasses
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import blocked_proxy
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.blocked_proxy import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import blocked_proxy
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.blocked_proxy import (
     PolicyFacts,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (

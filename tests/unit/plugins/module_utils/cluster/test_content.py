@@ -9,16 +9,18 @@ import typing as t
 from collections.abc import Mapping
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import (
     content,
     evaluation,
     report,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.raft import (
+    HealthLimits,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Member,
     Observation,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import (
     ProbeResult,

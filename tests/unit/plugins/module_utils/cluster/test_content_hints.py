@@ -3,7 +3,7 @@
 """A hint advises replacing a member's volume only if the evidence shows that this member is wrong."""
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import content
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import content
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
     SNAPSHOT_EMPTY,

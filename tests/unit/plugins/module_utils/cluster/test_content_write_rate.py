@@ -10,8 +10,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import evaluation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.content import (
     WriteRate,
     check_write_rate,
     is_write_rate_persistently_high,

@@ -15,12 +15,16 @@ import typing as t
 from collections.abc import Iterable, Mapping
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import (
     content as cluster_content,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import (
     evaluation,
     report,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.raft import (
+    HealthLimits,
+    evaluate_group_health,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     DisruptionBudget,
@@ -33,10 +37,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     Reason,
     StatefulSetView,
     VolumeUsage,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import (
-    HealthLimits,
-    evaluate_group_health,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import metrics
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import (

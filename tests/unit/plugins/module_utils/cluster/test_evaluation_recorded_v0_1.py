@@ -12,9 +12,7 @@ import json
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    evaluation,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import evaluation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Member,
     Observation,

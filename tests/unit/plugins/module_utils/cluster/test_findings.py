@@ -9,8 +9,9 @@ import typing as t
 from collections.abc import Callable
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    evaluation,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import evaluation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.raft import (
+    HealthLimits,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     DisruptionBudget,
@@ -22,7 +23,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     PROFILE_ANNOTATION,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
 from hypothesis import given
 from hypothesis import strategies as st

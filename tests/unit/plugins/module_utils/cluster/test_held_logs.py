@@ -7,7 +7,10 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import content, held_logs
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import (
+    content,
+    held_logs,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import (
     metrics,
     profiles,

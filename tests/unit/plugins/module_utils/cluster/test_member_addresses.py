@@ -5,10 +5,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    content,
-    member_addresses,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import member_addresses
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import content
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.member_addresses import (
     MemberAddresses,
 )

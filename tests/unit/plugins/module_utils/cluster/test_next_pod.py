@@ -3,7 +3,7 @@
 """The pod that replaces a running pod keeps what admission adds, and loses what the template drops."""
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import next_pod
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes import next_pod
 
 STATEFULSET = {"metadata": {"uid": "set", "generation": 2}, "status": {"observedGeneration": 1}}
 

@@ -10,8 +10,12 @@ from collections.abc import Iterator, Mapping
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.aliases import Object
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import node_search, scheduling
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes import drain, spread
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes import (
+    drain,
+    node_search,
+    scheduling,
+    spread,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import (
     PAGE_SIZE,
     ObjectList,

@@ -11,7 +11,7 @@ import typing as t
 from collections.abc import Callable
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.evaluation import (
     evaluate_health,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Health

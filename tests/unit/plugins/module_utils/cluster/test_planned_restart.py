@@ -3,11 +3,12 @@
 """A server's restart with a new image is no crash, and its pod does not count as Ready meanwhile."""
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import planned_restart, views
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.server_exit import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import views
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import planned_restart
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.server_exit import (
     explain_exit,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.image_switch import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.restarts.image_switch import (
     is_image_only_change,
 )
 

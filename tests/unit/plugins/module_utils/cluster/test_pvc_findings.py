@@ -18,10 +18,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.base.err
     Unreachable,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.evaluation import (
     evaluate_health,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.findings import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.findings import (
     tolerate_missing_volume_stats,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
@@ -31,14 +31,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     REPLACING_ANNOTATION,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import Observer
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import (
-    build_missing_pvc_finding,
-    build_shared_pvc_finding,
-    mark_usage_unavailable,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes import findings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes.observe import (
     StorageObserver,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes.pvc_findings import (
+    build_missing_pvc_finding,
+    build_shared_pvc_finding,
+    mark_usage_unavailable,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.pod_routes import PodRoutes

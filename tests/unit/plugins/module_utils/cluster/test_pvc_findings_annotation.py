@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     PVC_RECORD_ANNOTATION,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes.pvc_findings import (
     build_pvc_bindings_annotation,
     parse_pvc_bindings_annotation,
 )

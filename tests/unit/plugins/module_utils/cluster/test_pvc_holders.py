@@ -3,8 +3,8 @@
 """Which pods keep a PVC from being deleted."""
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import pvc_holders
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import KEY_PREFIX
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes import pvc_holders
 
 
 def build_pod(name, node="one", labels=None):

@@ -8,9 +8,9 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.reasons import RULES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import (
     evaluation,
-    names,
     report,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.versions import parse_image_tag

@@ -10,10 +10,10 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import scheduling
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.evaluation import (
     evaluate_health,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes import scheduling
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import Observer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 

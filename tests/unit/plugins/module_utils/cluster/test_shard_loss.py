@@ -8,8 +8,8 @@ import typing as t
 from collections.abc import Mapping
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import shard_loss
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_loss import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes import shard_loss
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes.shard_loss import (
     MessageLoss,
     ShardPlacement,
 )

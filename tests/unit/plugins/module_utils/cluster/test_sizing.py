@@ -9,14 +9,15 @@ import re
 import pytest
 import yaml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import sizing, views
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes.fit import (
-    check_resource_requests_fit_on_a_node,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.sizing import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import views
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import sizing
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.sizing import (
     BROKER,
     GIB,
     MEMBER,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes.fit import (
+    check_resource_requests_fit_on_a_node,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import parse_quantity
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES

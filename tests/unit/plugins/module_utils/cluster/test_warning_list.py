@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """One printed warning for each kind."""
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.warning_list import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.warning_list import (
     merge_by_code,
 )
 

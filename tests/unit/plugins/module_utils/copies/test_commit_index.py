@@ -11,9 +11,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.reasons import RULES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    evaluation,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import evaluation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Health,
     Member,

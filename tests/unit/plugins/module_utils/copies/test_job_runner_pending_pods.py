@@ -14,7 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies i
     job_runner,
     jobs,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import pending_pods
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.pods import pending_pods
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.pod_diagnosis import (
     describe_abnormal_termination,

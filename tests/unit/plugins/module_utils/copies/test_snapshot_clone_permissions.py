@@ -10,8 +10,8 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wait import Waiter
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.scheduling import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import evaluation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes.scheduling import (
     OUT_OF_SERVICE_TAINT,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import DataMoverConfig

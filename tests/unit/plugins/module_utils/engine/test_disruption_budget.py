@@ -23,8 +23,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.views import (
     parse_matching_pdbs,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import disruption_budget, lock
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.lock import ClusterLock
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.locking import (
+    disruption_budget,
+    lock,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.locking.lock import ClusterLock
 
 from tests.support.contexts import build_context
 

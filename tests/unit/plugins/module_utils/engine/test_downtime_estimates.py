@@ -9,7 +9,9 @@ import typing as t
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import downtime_estimates
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.restarts import (
+    downtime_estimates,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.support.reports import read_receipt

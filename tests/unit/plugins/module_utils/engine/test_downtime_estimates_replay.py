@@ -3,9 +3,9 @@
 """How long a starting member reads its write-ahead files."""
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.sizing import GIB
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import VolumeUsage
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.sizing import GIB
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.downtime_estimates import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.restarts.downtime_estimates import (
     estimate_replay_ms,
     is_usage_of_volume_alone,
 )

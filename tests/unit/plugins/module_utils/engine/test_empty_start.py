@@ -8,12 +8,10 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.agent.settings import Settings
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    evaluation,
-    views,
-    volume_guard,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.empty_start import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import views
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import evaluation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes import volume_guard
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.pods.empty_start import (
     GrantPermit,
     RecreateBlockedPod,
     WithdrawPermit,

@@ -17,7 +17,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wai
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.verification import (
     VolumeCopyVerifier,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.helper_pods import poll_pods
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.pods.helper_pods import (
+    poll_pods,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.pull import (
     pre_pull_image,

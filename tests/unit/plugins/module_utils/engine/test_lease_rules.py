@@ -8,8 +8,8 @@ import inspect
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.lease import Lease
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.lease_rules import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.locking.lease import Lease
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.locking.lease_rules import (
     build_spec_to_acquire_lease,
     decide_lease_action,
     describe_lease_holder,

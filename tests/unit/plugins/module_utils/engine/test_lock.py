@@ -13,7 +13,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.lock import ClusterLock
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.locking.lock import ClusterLock
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.restore import journal
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.journal import (
     PvcSettings,

@@ -11,7 +11,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.base.err
     Forbidden,
     Unreachable,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import message_risk
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.messages import message_risk
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.rest import HttpResponse
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import (
     profiles,

@@ -18,8 +18,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.base.err
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.timing import Timing
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import lease
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import operation as runner
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.locking import lease
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.loop import (
     Ending,
     LoopOperation,

@@ -9,10 +9,10 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipts import (
     receipt as operation_receipt,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipt import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipts.receipt import (
     MemberRestartRecord,
     MemberStatus,
     RaftGroupStatus,

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipt import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipts.receipt import (
     MAX_SERIES_POINTS,
     LagSeries,
     append_replication_lag_point,

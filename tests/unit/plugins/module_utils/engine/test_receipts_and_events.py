@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import receipts_and_events
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipts import (
+    receipts_and_events,
+)
 
 STATEFULSET = {
     "metadata": {

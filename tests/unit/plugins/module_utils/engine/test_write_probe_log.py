@@ -7,7 +7,7 @@ from __future__ import annotations
 import itertools
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.write_probe_log import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.clients.write_probe_log import (
     KeyWriteHistory,
     TimeSpan,
     WriteLog,

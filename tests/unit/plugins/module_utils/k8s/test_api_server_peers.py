@@ -9,7 +9,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import client_access
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.clients import client_access
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import api_server_peers as peers
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import lookups
 from ansible_collections.robustmq.placement_center.plugins.module_utils.render import broker_access, network

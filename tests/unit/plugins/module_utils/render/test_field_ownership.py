@@ -13,11 +13,11 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import object_defaults
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.sizing import MEMBER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     DECLARED_FIELDS_ANNOTATION,
     LEFTOVER_FIELDS_ANNOTATION,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.sizing import MEMBER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.rest import FIELD_MANAGER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.deploy import (
     config_plan,

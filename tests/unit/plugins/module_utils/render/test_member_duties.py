@@ -7,7 +7,9 @@ from __future__ import annotations
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.image_facts import ImageFacts
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import message_placement
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.messages import (
+    message_placement,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate import pvc_settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import TrialRecord
 from ansible_collections.robustmq.placement_center.plugins.module_utils.render import (

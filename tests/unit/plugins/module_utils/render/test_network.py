@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     DEFAULT_SCRAPER_PEER,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import client_access
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.clients import client_access
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.api_server_peers import (
     KONNECTIVITY_PEERS,
 )

@@ -7,7 +7,9 @@ import functools
 import random
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.certificate import parse_facts
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker.certificate import (
+    parse_facts,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.key_pairs import (
     inspect_key_pair,
 )

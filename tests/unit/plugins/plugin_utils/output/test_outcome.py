@@ -9,10 +9,10 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.reasons import RULES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipts import (
     receipt as operation_receipt,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipt import Receipt
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipts.receipt import Receipt
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.outcome import (
     MAX_MESSAGE_LENGTH,
     NO_RESULT,

@@ -13,7 +13,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.base.err
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wait import Waiter
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.messages import offsets
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import BROKER_ID
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker.broker_names import (
+    BROKER_ID,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import (
     protocol,
     records,

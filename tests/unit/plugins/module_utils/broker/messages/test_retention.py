@@ -10,7 +10,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.base.err
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.messages.retention import (
     decide_retention,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker.managed_broker import (
+    Broker,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.option_spelling import (
     normalize_option,
 )

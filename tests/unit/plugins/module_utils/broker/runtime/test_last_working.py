@@ -13,10 +13,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.r
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.runtime.agent_metrics import (
     AgentMetrics,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker.broker_names import (
     BROKER_LABEL,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.server_files import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker.server_files import (
     ServerFiles,
     encode,
 )

@@ -13,7 +13,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wai
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.members import Members
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.messages import offsets
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.runtime import lifecycle
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker.managed_broker import (
+    Broker,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.render.settings import (
     DEFAULT_IMAGE,
     ClusterSpec,

@@ -9,7 +9,7 @@ from dataclasses import replace
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.storage import growth_rules
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker.broker_names import (
     BROKER_LABEL,
     SIZE_ANNOTATION,
 )

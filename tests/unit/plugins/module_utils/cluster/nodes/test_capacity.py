@@ -7,8 +7,11 @@ import re
 
 import pytest
 import yaml
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.sizing import (
+    BROKER,
+    MEMBER,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes import capacity
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.sizing import BROKER, MEMBER
 
 from tests.support.documented import ROOT
 from tests.support.messages import mentions

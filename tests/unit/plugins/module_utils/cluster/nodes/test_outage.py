@@ -6,13 +6,15 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.evaluation import (
     evaluate_health,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.raft import (
+    HealthLimits,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes import outage
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes.drain import NodeLayout
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_loss import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes.shard_loss import (
     ShardPlacement,
 )
 

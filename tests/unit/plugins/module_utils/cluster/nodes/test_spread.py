@@ -5,15 +5,17 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import scheduling
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes import spread
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes import (
+    scheduling,
+    spread,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes.scheduling import (
+    HOSTNAME_LABEL,
+    ZONE_LABEL,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes.spread import (
     DO_NOT_SCHEDULE,
     SCHEDULE_ANYWAY,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.scheduling import (
-    HOSTNAME_LABEL,
-    ZONE_LABEL,
 )
 from hypothesis import given
 from hypothesis import strategies as st

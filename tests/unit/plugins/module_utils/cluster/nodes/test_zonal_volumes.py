@@ -7,8 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import scheduling
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes import drain
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes import drain, scheduling
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.replace import dead_node
 
 from ...operations.replace import test_dead_node

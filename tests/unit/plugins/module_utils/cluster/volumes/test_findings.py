@@ -17,9 +17,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     VolumeUsage,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import parse_pvc_ordinal
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import (
-    build_pvc_bindings_annotation,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes import (
     findings as volumes_findings,
 )
@@ -29,6 +26,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     StatefulSetStorageView,
     StorageClassView,
     StorageObservation,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes.pvc_findings import (
+    build_pvc_bindings_annotation,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.pvc_check import report
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import PvcBinding

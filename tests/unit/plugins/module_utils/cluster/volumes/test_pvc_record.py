@@ -10,17 +10,22 @@ from dataclasses import dataclass, field, replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Conflict, Forbidden
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names, pvc_findings
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.evaluation import (
     evaluate_health,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.raft import (
+    HealthLimits,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Member,
     Observation,
     Reason,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes import pvc_record
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes import (
+    pvc_findings,
+    pvc_record,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.volumes import pvc_record_act
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import PvcBinding

@@ -7,7 +7,9 @@ import types
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wait import Waiter
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import CONTAINER
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker.broker_names import (
+    CONTAINER,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.trial import servers
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 

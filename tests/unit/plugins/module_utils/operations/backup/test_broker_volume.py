@@ -14,7 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backups 
     retention,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backups.catalog import RetentionPolicy
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker.broker_names import (
     BROKER_LABEL,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.backup import broker_volume

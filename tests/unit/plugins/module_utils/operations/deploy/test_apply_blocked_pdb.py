@@ -6,7 +6,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import disruption_budget
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.locking import (
+    disruption_budget,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.deploy import apply
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.deploy.plan import (
     DeployFacts,

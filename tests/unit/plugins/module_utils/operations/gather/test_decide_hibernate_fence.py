@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Member
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import steps
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.downtime_estimates import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.restarts.downtime_estimates import (
     RestartCosts,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.steps import StepState

@@ -8,7 +8,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.aliases import Object
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import pvc_findings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes import pvc_findings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.steps import (
     PVC_KIND,
     StepState,

@@ -8,11 +8,13 @@ import typing as t
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.evaluation import (
     evaluate_health,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.scheduling import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.raft import (
+    HealthLimits,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes.scheduling import (
     HOSTNAME_LABEL,
     OUT_OF_SERVICE_TAINT,
 )

@@ -14,7 +14,7 @@ from datetime import UTC, datetime
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import evaluation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Member,
     Observation,

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Pvc
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_loss import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes.shard_loss import (
     MessageLoss,
     ShardPlacement,
 )

@@ -14,16 +14,21 @@ from dataclasses import dataclass, field, replace
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation, names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import has_all_records
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import evaluation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.content import (
+    has_all_records,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation, Pvc
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes.model import (
     PersistentVolumeView,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import downtime_estimates
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.model import MAX_PLAN_ATTEMPTS
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.raft_membership import (
     ignore_unfinished_operation_problems,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.restarts import (
+    downtime_estimates,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.replace import (
     replace_member,

@@ -10,8 +10,11 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation, names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import WriteRate
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import evaluation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.content import (
+    WriteRate,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Member,
     Observation,

@@ -5,7 +5,9 @@
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import WriteRate
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.content import (
+    WriteRate,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.model import Stability
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.replace import seed
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.replace.model import (

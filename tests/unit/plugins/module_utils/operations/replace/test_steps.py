@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names, pvc_findings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes import pvc_findings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.replace import steps
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.replace.decide import (
     decide_next_replacement_action,

@@ -8,10 +8,10 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.timestamps import parse_timestamp
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipts import (
     receipt as operation_receipt,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipt import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.receipts.receipt import (
     MemberRestartRecord,
     MemberStatus,
     RaftLeaderChange,

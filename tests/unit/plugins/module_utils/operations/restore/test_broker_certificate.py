@@ -8,13 +8,13 @@ import base64
 import json
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import certificate
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import (
-    FIRST_CERTIFICATE_ANNOTATION,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.certificate_copy import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.listeners.certificate_copy import (
     CertificateCopy,
     parse_copy,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker import certificate
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker.broker_names import (
+    FIRST_CERTIFICATE_ANNOTATION,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.restore.broker_certificate import (
     is_replaceable,

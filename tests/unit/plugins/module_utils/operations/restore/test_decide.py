@@ -13,7 +13,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes.pvc_findings import (
     parse_pvc_bindings_annotation,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.model import Hold

@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     PROFILE_ANNOTATION,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import client_access
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.clients import client_access
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.restore import (
     manifest_objects,
     objects,

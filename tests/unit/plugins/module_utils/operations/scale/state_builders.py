@@ -11,13 +11,17 @@ from dataclasses import replace
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.aliases import Object
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import WriteRate
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.content import (
+    WriteRate,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.evaluation import (
     evaluate_health,
     remove_health_problems,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.raft import (
+    HealthLimits,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Member
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import steps
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.model import (
     Hold,

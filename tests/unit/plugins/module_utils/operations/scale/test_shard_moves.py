@@ -7,7 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_loss import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes.shard_loss import (
     ShardPlacement,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.model import Hold, Wait

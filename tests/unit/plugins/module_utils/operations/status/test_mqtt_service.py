@@ -8,9 +8,9 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.options import ModuleOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.wait import WaitResult
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import evaluation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.clients import model
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.message_risk import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.messages.message_risk import (
     FailureCounter,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.status import (

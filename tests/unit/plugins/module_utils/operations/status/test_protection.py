@@ -10,9 +10,10 @@ import re
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation, names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import evaluation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import lease_rules
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.locking import lease_rules
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.status import (
     metrics,
     operations,

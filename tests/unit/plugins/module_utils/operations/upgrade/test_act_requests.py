@@ -10,14 +10,16 @@ from unittest import mock
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import observe
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.evaluation import (
     evaluate_health,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.raft import (
+    HealthLimits,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Observation,
     Reason,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.loop import Iteration
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.model import (
     Stability,

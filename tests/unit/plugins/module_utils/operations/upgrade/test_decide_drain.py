@@ -6,12 +6,14 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.evaluation import (
     evaluate_health,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import downtime_estimates
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.model import Hold, Stability
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.restarts import (
+    downtime_estimates,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.candidates import (
     count_ready_time_as_stable,
 )

@@ -5,10 +5,10 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.evaluation import (
     evaluate_health,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.downtime_estimates import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.restarts.downtime_estimates import (
     RestartCosts,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.forecast import (

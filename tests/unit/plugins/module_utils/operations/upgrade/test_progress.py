@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.evaluation import (
     compute_max_lag,
     evaluate_health,
 )

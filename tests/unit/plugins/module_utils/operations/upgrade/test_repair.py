@@ -8,8 +8,9 @@ import typing as t
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names, pvc_findings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Member
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes import pvc_findings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.steps import StepState
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade import (
     checks,

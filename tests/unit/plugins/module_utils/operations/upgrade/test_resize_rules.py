@@ -9,8 +9,8 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.aliases import Object
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine import resize_rules
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.downtime_estimates import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.restarts import resize_rules
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.restarts.downtime_estimates import (
     RestartCosts,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.forecast import (

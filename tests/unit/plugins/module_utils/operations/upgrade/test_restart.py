@@ -11,7 +11,7 @@ from collections.abc import Container
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import members
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.evaluation import (
     evaluate_health,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (

@@ -9,14 +9,16 @@ import json
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.runtime import trial
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import certificate
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.server_exit import (
-    explain_exit,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker import certificate
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker.managed_broker import (
+    Broker,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.server_files import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker.server_files import (
     ServerFiles,
     encode,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.server_exit import (
+    explain_exit,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.trial import objects
 from ansible_collections.robustmq.placement_center.plugins.module_utils.render.broker import config

@@ -4,12 +4,12 @@
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
-from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.listeners import services
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    broker_service,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.listeners import (
     certificate_rules,
+    services,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker import broker_service
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker.broker_names import (
     BrokerSettings,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records import manifest

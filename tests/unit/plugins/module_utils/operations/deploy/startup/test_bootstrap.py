@@ -10,7 +10,7 @@ import typing as t
 from collections.abc import Container
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import evaluation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Member,
     Observation,

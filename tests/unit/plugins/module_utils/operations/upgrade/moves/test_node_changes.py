@@ -11,10 +11,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     MemberMove,
     NodeLayout,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.downtime_estimates import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.model import Hold
+from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.restarts.downtime_estimates import (
     RestartCosts,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.model import Hold
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.upgrade.decide import (
     KeepVolumesMounted,
     ReplacePod,
