@@ -397,8 +397,10 @@ HINT_BY_CODE = {
         "file system may grow only after the pod is restarted."
     ),
     "resize_failed": (
-        "Set ``pc_storage_size`` to a size that the CSI driver can provide. After a failed expansion, "
-        "Kubernetes accepts any smaller request that is above the volume's current size."
+        "Correct the cause that the CSI driver names, and repeat the expansion. If the size is the cause,"
+        " set ``pc_storage_size`` to less, but to more than the PVC's capacity. To give the member a new "
+        "volume of the earlier size instead, run ``robustmq.placement_center.replace_member`` with "
+        "``pc_ordinal`` set to the member's ordinal and ``pc_discard`` set to its pod's name."
     ),
     "resize_offline": (
         "Run the ``expand`` playbook with ``pc_expand_restart=true``, which restarts the member so that "
