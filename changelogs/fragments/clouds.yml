@@ -4,7 +4,7 @@
 minor_changes:
   - A restic backup of VolumeSnapshots starts 5 pods instead of 11. Its result then has no ``seconds.fill``.
   - A restore in place starts the broker once instead of twice, while it watches the members, so clients return sooner.
-  - An update of members that have long been Ready no longer waits before its first restart.
+  - The time for which the members have been Ready counts as stable time, before an update's first restart and at the end of ``deploy``.
   - The default images are Python 3.15.3, restic 0.20.0, rclone 1.76.1 and Pushgateway 1.11.5. kubernetes.core 7 is supported.
 bugfixes:
   - Helper pods wait for a node that an autoscaler is adding, so the first ``deploy`` works on GKE Autopilot, EKS Auto Mode and Karpenter.

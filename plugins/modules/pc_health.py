@@ -41,6 +41,11 @@ options:
     type: bool
     default: false
     version_added: "0.4.0"
+  count_ready_time:
+    description: If the first check finds a healthy cluster, count the time for which all members have been
+      Ready towards O(stable_seconds). The module still watches the cluster for 2 seconds.
+    type: bool
+    default: false
   wait_timeout:
     description: Seconds to wait for the cluster to become healthy. With V(0), the module checks once and does
       not wait.

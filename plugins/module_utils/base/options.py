@@ -112,6 +112,7 @@ class ModuleOptions:
     content: str = "auto"
     context: str | None = None
     cordon: bool = False
+    count_ready_time: bool = False
     create_namespace: bool = True
     defer_offline: bool = False
     delete_claims: bool = False

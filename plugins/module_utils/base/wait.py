@@ -236,14 +236,14 @@ def wait_until_stable(
     timeout_seconds: float,
     clock: Clock,
     should_give_up: Callable[[T, float], bool] = lambda last, elapsed: False,
-    was_stable: Callable[[], bool] = lambda: False,
+    count_earlier_seconds: Callable[[T], float] = lambda first: 0.0,
 ) -> WaitResult[T]:
     """Observe repeatedly until ``is_good`` has been true for ``stable_seconds`` without interruption.
 
     :param stable_seconds: 0 means that one good observation is enough.
     :param timeout_seconds: the limit for the whole wait; 0 means one observation and no waiting.
     :param should_give_up: called with a bad observation and the elapsed seconds; True ends the wait at once.
-    :param was_stable: called after a good observation; True means that this observation is enough.
+    :param count_earlier_seconds: returns for how long the state was good before this first good observation.
     """
     start = clock.now()
     good_since: float | None = None
@@ -264,8 +264,8 @@ def wait_until_stable(
         elapsed = now - start
 
         if is_good(observation):
-            good_since = now if good_since is None else good_since
-            if now - good_since >= stable_seconds or was_stable():
+            good_since = now - count_earlier_seconds(observation) if good_since is None else good_since
+            if now - good_since >= stable_seconds:
                 return WaitResult(observation, is_stable=True, gave_up=False, elapsed_seconds=elapsed)
         else:
             good_since = None

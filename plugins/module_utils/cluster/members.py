@@ -247,3 +247,15 @@ def check_no_update_in_progress(observation: Observation) -> Iterator[Refused]:
             f" revision yet: {outdated}."
         )
         yield Refused("revisions_differ", text)
+
+
+def measure_ready_seconds(observation: Observation) -> dict[int, float]:
+    """Return for how long each Ready member's server has been running and Ready, by ordinal."""
+    return {
+        # A pod can stay Ready while its server restarts.
+        member.ordinal: max(
+            0.0, observation.timestamp - max(pod.ready_since, parse_timestamp(pod.started_at) or 0)
+        )
+        for member in observation.members
+        if (pod := member.pod) and pod.ready_since is not None
+    }

@@ -8,6 +8,7 @@
     assume_stable: >-
       {{ not (statefulset_applied.changed or statefulset_applied.template or statefulset_applied.bootstrapping)
          and statefulset_stable_seconds | robustmq.placement_center.canonical('stable_seconds') | int <= 10 }}
+    count_ready_time: "{{ statefulset_stable_seconds | robustmq.placement_center.canonical('stable_seconds') | int <= 10 }}"
     # make reference writes the remaining options of pc_health.
     namespace: "{{ statefulset_namespace }}"
     name: "{{ statefulset_name }}"

@@ -13,15 +13,18 @@ from __future__ import annotations
 
 import contextlib
 import secrets
-from collections.abc import Iterator
+import threading
+from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 
 from ...base.aliases import Object
-from ...base.errors import Forbidden, InvalidObject, PcError, Refused, end_sentence
+from ...base.errors import Forbidden, InvalidObject, PcError, Refused, TimedOut, end_sentence
 from ...base.reasons import get_rule
 from ...base.run_guard import cleaning_up
 from ...base.wait import StuckDetector, Waiter, describe_wait
 from ...cluster import names, views
+from ...cluster.broker.broker_names import get_pod_name
 from ...cluster.health.server_exit import explain_exit
 from ...cluster.nodes import node_search
 from ...k8s.client import require_statefulset
@@ -83,6 +86,49 @@ def check_broker(
     return _check_running_pods(ctx, profile, members, GuardedPorts(broker, ports, policies))
 
 
+@contextlib.contextmanager
+def check_broker_during_start(
+    ctx: ModuleContext,
+    profile: Profile,
+    members: Object,
+    name: str,
+    read_ports: Callable[[], tuple[int, ...]],
+) -> Iterator[None]:
+    """Test the ports of the first broker while the block starts it, and record a pass.
+
+    After any other outcome ``check_broker`` is still due, and reports the problem.
+    """
+    has_failed = threading.Event()
+
+    def raise_if_start_failed() -> None:
+        if has_failed.is_set():
+            raise TimedOut("The broker did not start.")
+
+    def test() -> str:
+        for _attempt in Waiter(CONNECT_SECONDS, raise_if_start_failed).poll(POLL_SECONDS):
+            pod = ctx.kube.get("Pod", get_pod_name(name), ctx.namespace)
+            if pod and pod["status"].get("podIP") and _list_container_ids(pod):
+                policies = ctx.kube.list_objects("NetworkPolicy", ctx.namespace).items
+                guarded = GuardedPorts(
+                    require_statefulset(ctx.kube, ctx.namespace, name), read_ports(), policies
+                )
+                _Test(ctx, profile, members, guarded, [pod], raise_if_start_failed).run(use_stand_in=False)
+                return guarded.digest
+        return ""
+
+    with ThreadPoolExecutor(1) as pool:
+        is_due = rules.get_record(members) != rules.OPEN_NETWORK
+        future = pool.submit(test) if is_due else None
+        try:
+            yield
+        except BaseException:
+            has_failed.set()
+            raise
+    with contextlib.suppress(PcError):
+        if future and (digest := future.result()):
+            record(ctx, name, digest)
+
+
 def describe_test(name: str) -> str:
     """Return the plan's line for the test of a NetworkPolicy."""
     return f"test that NetworkPolicy {name} blocks other pods"
@@ -130,6 +176,8 @@ class _Test:
     profile: Profile
     members: Object  # their StatefulSet, from which the test's pods get their image and settings
     guarded: GuardedPorts
+    starting_pods: Sequence[Object] = ()  # are tested instead of the Ready pods
+    check: Callable[[], None] = lambda: None  # raises to end the test
 
     def run(self, use_stand_in: bool) -> None:
         ctx, guarded = self.ctx, self.guarded
@@ -191,6 +239,8 @@ class _Test:
         return client, self._wait_for_success(client, objects.BLOCKED, BLOCK_SECONDS, servers)
 
     def _read_servers(self) -> list[Object]:
+        if self.starting_pods:
+            return list(self.starting_pods)
         pods = self.ctx.kube.list_objects("Pod", self.ctx.namespace).items
         statefulset = require_statefulset(self.ctx.kube, self.ctx.namespace, self.guarded.name)
         owned = views.find_owned_pods(pods, statefulset).values()
@@ -223,7 +273,7 @@ class _Test:
 
     def _poll(self, pod: Object, seconds: float) -> Iterator[tuple[Object, dict[str, Object]]]:
         """Yield the pod's current state, and all pods of the namespace by UID."""
-        waiter = Waiter(seconds)
+        waiter = Waiter(seconds, self.check)
         attempts = waiter.poll(POLL_SECONDS)
         for listed in helper_pods.poll_pods(self.ctx.kube, self.ctx.namespace, attempts, retry=waiter.retry):
             describe_wait(f"Pod {pod['metadata']['name']} tests the NetworkPolicy.", self.ctx.namespace)

@@ -47,6 +47,21 @@ class Deploy(Deployment):
             )
         super().check_steps()
 
+    def carry_out(self) -> None:
+        """Deploy the broker. A first broker's NetworkPolicy is tested meanwhile."""
+        if not self._is_new:
+            super().carry_out()
+            return
+        ctx, members, name = self.ctx, self.members, self.settings.name
+        with enforcement.check_broker_during_start(
+            ctx,
+            members.spec.profile,
+            members.statefulset,
+            name,
+            lambda: _read_guarded_ports(ctx, members, name),
+        ):
+            super().carry_out()
+
     def describe(self, lines: list[str]) -> Object:
         """Test the policies whose rules have changed, and return the keys for the result."""
         ctx, result = self.ctx, super().describe(lines)
@@ -91,8 +106,14 @@ def _test_network_policies(
     """Test the policies whose rules have changed, and return the lines for the plan."""
     profile = members.spec.profile
     lines = [] if has_tested_members else enforcement.check_members(ctx, profile, members.statefulset)
-    ports = list_unauthenticated_ports(profile, read_settings(ctx.kube, ctx.namespace, name).config)
+    ports = _read_guarded_ports(ctx, members, name)
     return lines + enforcement.check_broker(ctx, profile, members.statefulset, name, ports)
+
+
+def _read_guarded_ports(ctx: ModuleContext, members: Members, name: str) -> tuple[int, ...]:
+    return list_unauthenticated_ports(
+        members.spec.profile, read_settings(ctx.kube, ctx.namespace, name).config
+    )
 
 
 def _choose_name(ctx: ModuleContext, members: Members) -> str:

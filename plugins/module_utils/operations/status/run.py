@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import math
 import time
 import typing as t
 from collections.abc import Sequence
@@ -23,6 +24,7 @@ from ...cluster.health.custom_checks import CustomChecks
 from ...cluster.health.findings import list_client_stall_warnings, tolerate_missing_volume_stats
 from ...cluster.health.policy_reader import check_network_policy
 from ...cluster.health.raft import MAX_LAG_SPEC, HealthLimits
+from ...cluster.members import measure_ready_seconds
 from ...cluster.model import Health, Observation, Reason
 from ...cluster.observe import COMPARE_AUTO, COMPARE_FULL, COMPARE_OFF, Observer
 from ...cluster.volumes import shard_loss
@@ -40,10 +42,12 @@ from .causes import explain_health_problems
 
 ObservedHealth = tuple[Observation, Health]
 MAX_SHARDS_MEASURED = 64  # one request each; enough for the system topics
+MIN_WATCH_SECONDS = 2  # shows the effect of an object that was written just before the check
 HEALTH_SPEC: dict[str, t.Any] = {
     **MAX_LAG_SPEC,
     "stable_seconds": {"type": "int", "default": 0},
     "assume_stable": {"type": "bool", "default": False},
+    "count_ready_time": {"type": "bool", "default": False},
     "wait_timeout": {"type": "int", "default": 0},
     "measure_timeout": {"type": "int", "default": 0},
     **STUCK_TIMEOUT_SPEC,
@@ -123,10 +127,10 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
     )
     progress, resource_version, has_logged_wait = ctx.progress, "", False
     problems: Sequence[Reason] = ()
-    is_assumed_stable = params.assume_stable
+    has_seen_problem = False
 
     def observe() -> ObservedHealth:
-        nonlocal resource_version, problems, is_assumed_stable
+        nonlocal resource_version, problems, has_seen_problem
         observation = observer.observe()
         if configured_percent is None:
             observation = tolerate_missing_volume_stats(observation)
@@ -140,7 +144,7 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
             health, checks.find_failures(report.build_health_result(observation, health))
         )
         problems = health.reasons
-        is_assumed_stable &= health.healthy or evaluation.is_inconclusive(observation)
+        has_seen_problem |= not (health.healthy or evaluation.is_inconclusive(observation))
         describe_wait_by_reasons(problems)
         if expiry_message := ctx.kube.describe_expiring_credentials():
             health = evaluation.add_health_warning(health, Reason("login_ends", expiry_message))
@@ -152,7 +156,7 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
 
     def pause(seconds: float) -> None:
         nonlocal has_logged_wait
-        if params.stable_seconds and not (has_logged_wait or is_assumed_stable):
+        if params.stable_seconds and not has_logged_wait and (has_seen_problem or not params.assume_stable):
             progress.log(_describe_stability_wait(params.stable_seconds, problems))
             has_logged_wait = True
         ctx.kube.wait_for_change("Pod", ctx.namespace, resource_version, seconds)
@@ -168,11 +172,21 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         is_good=lambda pair: pair[1].healthy,
         should_give_up=is_stuck if params.wait_timeout else is_volume_stats_wait_over,
         stable_seconds=params.stable_seconds,
-        was_stable=lambda: is_assumed_stable,
+        count_earlier_seconds=lambda first: (
+            0.0 if has_seen_problem else _count_stable_seconds(params, first[0])
+        ),
         timeout_seconds=params.wait_timeout or params.measure_timeout,
         clock=Clock(pause=pause),
     )
     return _explain_and_report(ctx, observer, wait_result)
+
+
+def _count_stable_seconds(params: ModuleOptions, observation: Observation) -> float:
+    """Return for how long a cluster that was healthy at the first check counts as healthy before that."""
+    if params.assume_stable:
+        return math.inf
+    ready_seconds = measure_ready_seconds(observation).values() if params.count_ready_time else ()
+    return max(0.0, min(min(ready_seconds, default=0.0), params.stable_seconds - MIN_WATCH_SECONDS))
 
 
 def _describe_stability_wait(seconds: int, problems: Sequence[Reason]) -> str:

@@ -9,7 +9,6 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ...base.reasons import get_rule
-from ...base.timestamps import parse_timestamp
 from ...cluster.health.raft import get_leader_status_by_group, is_following_leader
 from ...cluster.members import (
     can_controller_update_member,
@@ -20,6 +19,7 @@ from ...cluster.members import (
     is_up_to_date,
     is_update_revision_current,
     list_outdated_members,
+    measure_ready_seconds,
 )
 from ...cluster.model import Health, Member, Observation, StatefulSetView
 from ...cluster.volumes.pvc_findings import needs_remount_to_resize
@@ -100,13 +100,7 @@ def count_ready_time_as_stable(
     health problem resets the count as usual. An unhealthy cluster gets no such credit.
     """
     ready_seconds = {
-        # A pod can stay Ready while its server restarts.
-        member.ordinal: min(
-            max_seconds,
-            max(0.0, observation.timestamp - max(pod.ready_since, parse_timestamp(pod.started_at) or 0)),
-        )
-        for member in observation.members
-        if (pod := member.pod) and pod.ready_since is not None
+        ordinal: min(seconds, max_seconds) for ordinal, seconds in measure_ready_seconds(observation).items()
     }
     return replace(stability, healthy_seconds_by_ordinal=ready_seconds) if health.healthy else stability
 

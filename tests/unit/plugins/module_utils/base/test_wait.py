@@ -83,13 +83,16 @@ def test_wait_until_stable_ends_when_the_state_is_stable_or_stuck_or_at_the_time
     assert run_wait(state_at, stable, timeout) == pytest.approx(result)
 
 
-@pytest.mark.parametrize("good_from, was_stable, seconds", [(0, True, 0), (2, True, 2), (2, False, 6)])
-def test_wait_until_stable_ends_at_the_first_good_observation_if_the_state_was_stable_before(
-    good_from, was_stable, seconds
-):
+@pytest.mark.parametrize("good_from, earlier, seconds", [(0, 9, 0), (2, 9, 2), (2, 0, 6), (0, 3, 1)])
+def test_wait_until_stable_counts_the_time_for_which_the_state_was_good_before(good_from, earlier, seconds):
     fake = FakeClock()
     outcome = wait_until_stable(
-        lambda: fake.time >= good_from, bool, 4, 20, fake.clock(), was_stable=lambda: was_stable
+        lambda: fake.time >= good_from,
+        bool,
+        4,
+        20,
+        fake.clock(),
+        count_earlier_seconds=lambda _first: earlier,
     )
     assert outcome.is_stable and outcome.elapsed_seconds == pytest.approx(seconds)
 
