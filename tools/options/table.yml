@@ -247,7 +247,9 @@ variables:
           default: {}
           description: Resource requests and limits. Empty keeps the current ones.
       page_description: Resource requests and limits of each member.
-      page_default: requests of 500m and 512Mi, and limits of 1000m and 1Gi; 1Gi and 3Gi for a new ``v0_4`` cluster; ``upgrade`` keeps the current values
+      page_default: >-
+        a request of 500m and a limit of 1000m. Memory has a request of 1Gi and a limit of 3Gi on a new ``v0_4`` cluster, and otherwise 512Mi and 1Gi.
+        ``upgrade`` keeps the current values
     pc_log_level:
       roles: [config, upgrade]
       type: str
