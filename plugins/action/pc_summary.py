@@ -98,6 +98,7 @@ class ActionModule(ActionBase):
             play_roles=[name.removeprefix(PREFIX) for name in variables.get("ansible_play_role_names") or ()],
             # Ansible prints a warning once for all hosts, and does not name the host.
             are_warnings_printed=constants.ACTION_WARNINGS
+            and not is_fleet
             and len(variables.get("ansible_play_hosts_all") or ()) == 1,
         )
         cluster = "/".join(filter(None, (options["namespace"], options["name"])))

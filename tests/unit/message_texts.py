@@ -27,7 +27,8 @@ class MessageText(t.NamedTuple):
 
 def list_message_texts() -> Iterator[MessageText]:
     """Yield every string of more than one word in the plugins, except for docstrings and documentation."""
-    for path in sorted(set(PLUGINS.rglob("*.py")) - set(PLUGINS.glob("doc_fragments/*.py"))):
+    without_messages = {*PLUGINS.glob("doc_fragments/*.py"), PLUGINS / "plugin_utils/variables/usage.py"}
+    for path in sorted(set(PLUGINS.rglob("*.py")) - without_messages):
         for node in _find_strings(ast.parse(path.read_text())):
             text = _render_string(node)
             if " " in text.strip() and "{%" not in text:  # a Jinja template is not a message

@@ -35,6 +35,7 @@ from tools.options.role_options import (
     read_role_options,
 )
 from tools.options.table import OptionTable
+from tools.options.variable_usage import find_input_variables
 
 from .message_texts import PLACEHOLDER, MessageText, list_message_texts
 
@@ -127,7 +128,7 @@ def map_options_to_variables() -> dict[str, set[str]]:
                     pending.append(value)
                 else:
                     for name in role_options.intersection(re.findall(r"\w+", str(value))):
-                        inputs = reference.find_input_variables(str(mapped.get(name, "")), mapped)
+                        inputs = find_input_variables(str(mapped.get(name, "")), mapped)
                         variables.setdefault(option, set()).update(inputs)
     return variables
 

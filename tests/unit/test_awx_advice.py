@@ -12,9 +12,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.o
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import commands
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import unused_variables
 
-from tools.manual import reference
 from tools.options.role_options import ROLES, find_pass_through_options, load_yaml
 from tools.options.table import OptionTable
+from tools.options.variable_usage import find_input_variables
 
 from .awx import BASE, Object
 from .awx_assets import (
@@ -93,7 +93,7 @@ def find_choices(variable: str) -> set[str]:
     options = {name: spec for role in ROLES for name, spec in find_pass_through_options(role).items()}
     choices: set[str] = set()
     for name, expression in MAPPING.items():
-        if variable in reference.find_input_variables(str(expression), MAPPING):
+        if variable in find_input_variables(str(expression), MAPPING):
             choices.update(options.get(name, {}).get("choices") or CHOICES.get(name.partition("_")[2], ()))
     return choices - {"openmetrics"} if variable == "pc_history_format" else choices  # history has no metrics
 

@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
-from datetime import UTC, datetime
+from datetime import datetime
+
+from .compat import UTC
 
 
 def parse_timestamp(text: str | None) -> float | None:

@@ -62,7 +62,7 @@ def list_service_ordinals(cluster: ClusterSpec) -> range:
 def build_selector(cluster_name: str, ordinal: int) -> dict[str, str]:
     """Return the selector of a member's Service.
 
-    Kubernetes sets the last two labels on the pods of every revision. ``engine/locking/service_removal`` removes
+    Kubernetes sets the last two labels on the pods of every revision. ``service_removal`` removes
     the index label, which the StatefulSet controller does not put back.
     """
     identity = {POD_NAME_LABEL: f"{cluster_name}-{ordinal}", POD_INDEX_LABEL: str(ordinal)}

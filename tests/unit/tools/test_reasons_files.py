@@ -22,7 +22,7 @@ def test_reason_code_page_and_hints_are_up_to_date():
 
 
 def test_page_and_module_have_the_same_hint_unchanged():
-    assert ast.literal_eval(ast.parse(files.render_module([SUBJECT])).body[-1].value) == {"one": HINT}
+    assert ast.literal_eval(ast.parse(files.render_module([SUBJECT])).body[-2].value) == {"one": HINT}
     assert files.render_section(SUBJECT) == (
         "Health\n------\n\n``one``\n    What it means.\n\n    *To confirm:* Look.\n\n"
         f"    *What to do:* {HINT}\n\n    More.\n"

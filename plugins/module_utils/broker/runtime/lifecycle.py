@@ -173,7 +173,7 @@ def start(ctx: ModuleContext, members: Members, prepared: PreparedStart, is_in_p
 
 
 def can_start_held(ctx: ModuleContext, members: Members, broker: Broker) -> bool:
-    """Return whether ``start_held`` works. A start with untried settings needs ``start``, which can undo them."""
+    """Return whether ``start_held`` works. Untried settings need ``start``, which can undo them."""
     return not _read_files_and_fallback(ctx, members, broker)[1] and hold.is_possible(
         members.mqtt, pod.build_template(ctx, members, broker)
     )

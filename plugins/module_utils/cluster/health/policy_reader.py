@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads what ``cluster/health/blocked_proxy`` needs to explain a blocked pod proxy. Every read is optional."""
+"""Reads what ``blocked_proxy`` needs to explain a blocked pod proxy. Every read is optional."""
 
 from __future__ import annotations
 

@@ -17,7 +17,7 @@ from .plan import ClassChoice, DeployFacts
 
 
 def is_class_open(params: ModuleOptions) -> bool:
-    """Return whether ``choose_class`` must decide, because the user has named or described no StorageClass."""
+    """Return whether ``choose_class`` must decide, as the user has chosen no StorageClass."""
     storage, members = params.storage, params.statefulset
     return bool(members and not members["storage_class"] and not (storage and _is_set(storage)))
 

@@ -3,7 +3,7 @@
 """Determines which members have lost their volumes, and whether a recovery can start. Pure.
 
 A *survivor* is a member that still has its volume. While the survivors are a majority, no acknowledged raft
-write is lost, although messages in shards may be (see ``cluster/volumes/shard_loss``). The other members are blocked
+write is lost, although messages in shards may be (see ``shard_loss``). The other members are blocked
 from starting until the survivors have elected a leader.
 """
 

@@ -71,7 +71,7 @@ def test_a_nested_secret_is_used_but_neither_logged_nor_returned(
         assert secret not in f"{logged} {result}"
     assert "loud" in str(logged) and "pc:1" in str(logged)
     redacted = module.redact_options(options)  # some versions of Ansible return it
-    assert "swordfish" not in str(redacted) and redacted["members"]["env"]["LEVEL"] == "loud"
+    assert "swordfish" not in str(redacted) and redacted["statefulset"]["env"]["LEVEL"] == "loud"
 
 
 def test_module_receives_a_kubeconfig_path_unchanged(capsys: pytest.CaptureFixture[str]) -> None:

@@ -21,6 +21,7 @@ from tools.environment import ROOT
 from tools.manual import reference
 from tools.options.role_options import ROLES, read_role_options
 from tools.options.table import OptionTable
+from tools.options.variable_usage import find_input_variables
 
 MAPPED = yaml.safe_load((ROOT / "playbooks/vars/names.yml").read_text())
 MEMBER_SETTINGS = (
@@ -73,7 +74,7 @@ def test_every_variable_that_a_role_declares_reaches_one_of_its_tasks(role: str)
 
 
 def test_an_upgrade_passes_metadata_and_scheduling_variables_to_the_members() -> None:
-    reached = reference.find_input_variables(MAPPED["upgrade_member_settings"], MAPPED)
+    reached = find_input_variables(MAPPED["upgrade_member_settings"], MAPPED)
     assert reached == set(MEMBER_SETTINGS)
 
 
@@ -102,7 +103,7 @@ def test_setting_a_variable_of_a_deploy_feature_that_is_switched_off_causes_a_wa
     )
     assert "pc_protect_users" in warning
     for switch, (variable, _dependents) in unused_variables.DEPLOY_SWITCHES.items():
-        assert reference.find_input_variables(MAPPED[switch], MAPPED) == {variable}
+        assert find_input_variables(MAPPED[switch], MAPPED) == {variable}
 
 
 @pytest.mark.parametrize(

@@ -30,7 +30,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.records.
 
 Object = dict[str, t.Any]
 ID = "20261125-070501-4f3a"
-SCRATCH = objects.build_scratch_namespace_name("pc", ID)
+SCRATCH = objects.build_scratch_namespace_name("ns", ID)
 STAGING_PVC = f"pc-b-{ID}-d0"
 DRILL_LABELS = objects.build_drill_labels("ns", "pc")
 SCRATCH_FILTER, PREPARED_FILTER = DrillObjectFilter("ns", "pc"), DrillObjectFilter("ns", "pc", "drills")
@@ -228,6 +228,11 @@ def test_drill_cleanup_finds_a_volume_wherever_its_move_to_the_member_pvc_was_ki
     assert len(kube.writes) == min(max_writes, 3)
     leftovers = drill_cleanup.find_leftover_objects(t.cast(t.Any, kube), SCRATCH_FILTER)
     assert "pv" in [each["metadata"]["name"] for each in leftovers]
+
+
+def test_drill_cleanup_finds_the_namespace_that_release_0_7_0_has_named_after_the_cluster():
+    kube = FakeKube(build_object("Namespace", "", f"pc-b-{ID}-drill"))
+    assert len(drill_cleanup.find_leftover_objects(kube, SCRATCH_FILTER)) == 1
 
 
 @pytest.mark.parametrize("name", ["p" * 52, "pc", "a-b-c"])

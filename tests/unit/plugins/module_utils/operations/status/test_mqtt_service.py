@@ -49,7 +49,7 @@ def build_result(status):
     """Return the result of a run without ``must_pass``, on healthy members."""
     health = evaluation.add_broker_problems(evaluation.evaluate_health(OBSERVATION, LIMITS), status.problems)
     waited = WaitResult((OBSERVATION, health), True, False, 0)
-    return run._build_result_or_fail(waited, health, {}, [], {"must_pass": False, "wait_timeout": 0})
+    return run._build_result_or_fail(waited, health, {}, [], ModuleOptions(wait_timeout=0))
 
 
 @pytest.mark.parametrize("kind", [model.ProbeUnusable, model.NoBrokerRegistered])
