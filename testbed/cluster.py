@@ -208,8 +208,8 @@ def _start_nodes(nodes: Sequence[Node]) -> None:
 
 
 def _import_images(binaries: Mapping[str, Path]) -> None:
-    specs = [images.build_pause_spec(binaries["pause"]), *python_image.build_specs(binaries)]
-    images.import_missing([*specs, *images.build_all_specs(binaries)])
+    specs = [images.build_pause_spec(binaries["pause"]), python_image.build_spec(binaries)]
+    images.import_missing(images.add_earlier_tags([*specs, *images.build_all_specs(binaries)]))
 
 
 def _create_cluster(binaries: Binaries, nodes: Sequence[Node]) -> None:

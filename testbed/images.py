@@ -10,7 +10,7 @@ import re
 import shutil
 from collections.abc import Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache
 from pathlib import Path
 
@@ -48,6 +48,11 @@ class Release:
 
 PUSHGATEWAY_IMAGE = "docker.io/prom/pushgateway:v1.11.5"
 
+_EARLIER_TAGS = {
+    "docker.io/library/python": "3.15.1-slim-trixie",
+    "docker.io/rclone/rclone": "1.76.0",
+    "docker.io/restic/restic": "0.18.1",
+}
 _REPOSITORY = "docker.io/robustmq/placement-center"
 _FAULT_BY_V0_4_TAG = {
     **dict.fromkeys(("0.4.11", "0.4.11-distroless", "0.4.12", "0.4.13-distroless"), ""),
@@ -166,6 +171,17 @@ def build_pushgateway_spec(binary: Path) -> oci.ImageSpec:
 def build_all_specs(binaries: Mapping[str, Path]) -> list[oci.ImageSpec]:
     """Return the specs of all images that tests use."""
     return [*build_release_specs(binaries["reference-member"]), *build_backup_tool_specs(binaries)]
+
+
+def add_earlier_tags(specs: list[oci.ImageSpec]) -> list[oci.ImageSpec]:
+    """Return the specs, and their copies under the tags that earlier releases of the collection pull."""
+    copies = (
+        replace(spec, name=f"{repository}:{tag}")
+        for spec in specs
+        for repository, tag in _EARLIER_TAGS.items()
+        if spec.name.startswith(f"{repository}:")
+    )
+    return [*specs, *copies]
 
 
 def run_ctr_on_node(node: topology.Node, *args: str, stdin: bytes | None = None) -> str:

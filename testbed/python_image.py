@@ -8,7 +8,6 @@ Like the official image, they have a stripped interpreter in /usr/local, no byte
 
 import tempfile
 from collections.abc import Mapping
-from dataclasses import replace
 from pathlib import Path
 
 from testbed import conda, images, oci
@@ -19,15 +18,13 @@ _OMITTED_FOLDERS = {"__pycache__", "ensurepip", "idlelib", "site-packages", "tes
 # The image has the libraries of these extension modules only.
 _LINKED_MODULES = ("_hashlib", "_ssl", "binascii", "zlib")
 _SHARED_VERSION = "3.14"
-_EARLIER_DEFAULT_IMAGES = ("docker.io/library/python:3.15.1-slim-trixie",)  # tests deploy 0.7.0
 _MAIN_PROGRAM = b"int Py_BytesMain(int, char **); int main(int n, char **a) { return Py_BytesMain(n, a); }"
 
 
-def build_specs(binaries: Mapping[str, Path]) -> list[oci.ImageSpec]:
-    """Return each release's default image. Its interpreter is the downloaded Python, or else Debian's."""
+def build_spec(binaries: Mapping[str, Path]) -> oci.ImageSpec:
+    """Return the default image, whose interpreter is one file: the downloaded Python, or else Debian's."""
     python = (binaries.get("python", Path("/usr/bin")) / "python3").resolve()
-    spec = _build_spec(PYTHON_IMAGE, python, {f"usr/local/bin/{python.name}": _read_stripped(python)})
-    return [spec, *(replace(spec, name=name) for name in _EARLIER_DEFAULT_IMAGES)]
+    return _build_spec(PYTHON_IMAGE, python, {f"usr/local/bin/{python.name}": _read_stripped(python)})
 
 
 def build_shared_spec() -> oci.ImageSpec:
