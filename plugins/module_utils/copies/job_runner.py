@@ -493,8 +493,9 @@ class JobRunner:
             code = "repository_unreachable"
 
         last_message = mover_output.find_last_log_message(status.log_tail) or "(no output)"
+        duration = f" for {stalled_seconds:.0f} s" if stalled_seconds >= 1 else ""
         text = (
-            f"Job {task.name} has made no progress for {stalled_seconds:.0f} s. Last output: {last_message}"
+            f"Job {task.name} has made no progress{duration}. Last output: {last_message}"
         )
         if code != "mover_failed":
             return self.build_job_failure_error(code, text)

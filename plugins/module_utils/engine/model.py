@@ -22,7 +22,7 @@ from ..base.reasons import get_rule
 from ..base.timing import STUCK_TIMEOUT_SECONDS
 from ..cluster.health.blocked_proxy import find_blocked_proxy_code
 from ..cluster.health.content import WriteRate, measure_write_rate
-from ..cluster.health.evaluation import find_persistent_problem_code
+from ..cluster.health.evaluation import find_persistent_problem_code, remove_health_problems
 from ..cluster.health.raft import get_leader_status_by_group
 from ..cluster.model import Health, Member, Observation, Reason
 
@@ -232,7 +232,9 @@ def update_stability(previous: Stability, observation: Observation, health: Heal
         if member.pod and _is_catching_up(member, health, targets)
     )
 
-    seconds_by_ordinal = dict.fromkeys(_find_healthy_ordinals(observation, health) - lagging_ordinals, 0.0)
+    # An operation's own write to the StatefulSet says nothing about the members.
+    healthy = _find_healthy_ordinals(observation, remove_health_problems(health, {"set_not_observed"}))
+    seconds_by_ordinal = dict.fromkeys(healthy - lagging_ordinals, 0.0)
     if terms == previous.raft_terms:  # an election restarts every member's stable window
         for ordinal in seconds_by_ordinal.keys() & previous.healthy_seconds_by_ordinal.keys():
             if processes[ordinal] == previous.process_identities[ordinal]:
