@@ -7,6 +7,7 @@ minor_changes:
   - The time for which the members have been Ready counts as stable time, before an update's first restart and at the end of ``deploy``.
   - The default images are Python 3.15.3, restic 0.20.0, rclone 1.76.1 and Pushgateway 1.11.5. kubernetes.core 7 is supported.
 bugfixes:
+  - An upgrade no longer repeats its last wait if the StatefulSet controller is slow to see the final write.
   - Helper pods wait for a node that an autoscaler is adding, so the first ``deploy`` works on GKE Autopilot, EKS Auto Mode and Karpenter.
   - On a cluster that prefers IPv6, ``deploy`` fails at once with ``ip_family_unsupported``.
   - The rollback of a restore starts the broker also if the members need more than 15 seconds to start.

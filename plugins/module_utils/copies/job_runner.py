@@ -494,9 +494,7 @@ class JobRunner:
 
         last_message = mover_output.find_last_log_message(status.log_tail) or "(no output)"
         duration = f" for {stalled_seconds:.0f} s" if stalled_seconds >= 1 else ""
-        text = (
-            f"Job {task.name} has made no progress{duration}. Last output: {last_message}"
-        )
+        text = f"Job {task.name} has made no progress{duration}. Last output: {last_message}"
         if code != "mover_failed":
             return self.build_job_failure_error(code, text)
         return TimedOut(text, "Check that the backup repository responds, then run the playbook again.")

@@ -453,6 +453,19 @@ def test_member_that_keeps_restarting_is_never_stable_and_reaches_the_step_timeo
         assert action == ("wait", "not_stable") if 5.0 * n < 910 else action == ("hold", "step_timeout")
 
 
+def test_stable_time_continues_after_a_write_that_the_controller_had_not_observed():
+    healthy = observe_rollout("aaa")
+    unobserved = dataclasses.replace(healthy, sts=dataclasses.replace(healthy.sts, generation_observed=False))
+    stability, seconds = Stability(), []
+    for at, observed in enumerate([healthy, healthy, unobserved, healthy]):
+        observed = dataclasses.replace(observed, timestamp=float(at))
+        stability = update_stability_and_progress(
+            stability, observed, evaluate_health(observed, LIMITS), UPGRADE_OPTIONS
+        )
+        seconds.append(stability.healthy_seconds)
+    assert seconds == [0, 1, 0, 3]
+
+
 def test_upgrade_waits_if_the_next_restart_would_break_quorum() -> None:
     observed = observe_rollout("aaa")
     health = dataclasses.replace(evaluate_health(observed, LIMITS), restart_safety=())
