@@ -12,7 +12,14 @@ from pathlib import Path
 
 from testbed.processes import run_command
 from testbed.progress import CommandError
-from testbed.settings import BRIDGE_ADDRESS, BRIDGE_NAME, CLUSTER_SUBNET, FIRST_POD_ADDRESS, SERVICE_SUBNET
+from testbed.settings import (
+    BRIDGE_ADDRESS,
+    BRIDGE_NAME,
+    CLUSTER_SUBNET,
+    FIRST_POD_ADDRESS,
+    POD_SUBNET,
+    SERVICE_SUBNET,
+)
 from testbed.topology import HOST_NODE, Node
 
 # Only traffic within the testbed is accepted. The comment marks the rule as the testbed's.
@@ -126,10 +133,14 @@ def detach_from_bridge(node: Node) -> None:
 
 
 def remove() -> None:
-    """Remove the bridge, the veth links still attached to it, and the testbed's firewall rules."""
+    """Remove the bridge, the nodes' and pods' veth links, and the testbed's firewall rules."""
     if has_link(BRIDGE_NAME):
         for link in json.loads(run_command(["ip", "-json", "link", "show", "master", BRIDGE_NAME])):
             _remove_link(link["ifname"])
+        # A killed pod's link lasts as long as the pod's closing connections, and would block the next start.
+        for route in json.loads(run_command(["ip", "-json", "route", "show", "root", POD_SUBNET])):
+            if route.get("dev", "").startswith("veth"):
+                _remove_link(route["dev"])
         _remove_link(BRIDGE_NAME)
     _remove_kube_proxy_tables()
     _remove_firewall()
