@@ -20,8 +20,8 @@ FILE = ROOT / "plugins/module_utils/base/options.py"
 MODULES_WITHOUT_CONTEXT = ("pc_summary", "pc_variables")
 TYPES = {"path": "str", "dict": "Object", "raw": "t.Any"}
 NESTED_CLASSES = {"statefulset": "StatefulSetOptions", "storage": "StorageOptions"}
-# Shared code must know whether the module has these options, so their fields have no default.
-NONE_IF_ABSENT = ("action", "in_place", "labels")
+# For a module without one of these options, the usual default would turn a feature on.
+VALUE_IF_ABSENT = {"action": None, "in_place": None, "labels": None, "receipt_dest": ""}
 START = '''"""Generated from the modules' argument specs by ``make reference``. Do not edit."""
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ from .aliases import Object
 '''
 CLASS = '''@dataclass(frozen=True, kw_only=True, repr=False, eq=False)  # a repr would show credentials
 class ModuleOptions:
-    """A module's validated options. One that the module lacks has the default of the modules that have it."""
+    """A module's validated options. One that the module lacks has the other modules' default, or is off."""
 
     @classmethod
     def from_params(cls, params: Mapping[str, t.Any]) -> ModuleOptions:
@@ -84,8 +84,9 @@ def _collect_specs() -> Mapping[str, Sequence[Entry]]:
 def _format_field(name: str, specs: Sequence[Entry]) -> str:
     if name in NESTED_CLASSES:
         return f"    {name}: {NESTED_CLASSES[name]} | None = None\n"
-    if name in NONE_IF_ABSENT:
-        return f"    {name}: {_format_type([{**specs[0], 'default': None}])} = None\n"
+    if name in VALUE_IF_ABSENT:
+        optional = _format_type([{**specs[0], "default": None}])
+        return f"    {name}: {optional} = {_format_default(VALUE_IF_ABSENT[name])}\n"
     default = mode(_format_default(spec.get("default")) for spec in specs if not spec.get("required"))
     return f"    {name}: {_format_type(specs)} = {default}\n"
 

@@ -61,7 +61,7 @@ class StorageOptions(t.TypedDict):
 
 @dataclass(frozen=True, kw_only=True, repr=False, eq=False)  # a repr would show credentials
 class ModuleOptions:
-    """A module's validated options. One that the module lacks has the default of the modules that have it."""
+    """A module's validated options. One that the module lacks has the other modules' default, or is off."""
 
     @classmethod
     def from_params(cls, params: Mapping[str, t.Any]) -> ModuleOptions:
@@ -198,7 +198,7 @@ class ModuleOptions:
     pushgateway_image: str = "docker.io/prom/pushgateway:v1.11.5"
     rclone_image: str = "docker.io/rclone/rclone:1.76.1"
     read_key_secret: bool = True
-    receipt_dest: str | None = None
+    receipt_dest: str | None = ""
     receipts: Sequence[str] = ()
     record_claims: bool = False
     recovery: bool = False

@@ -75,9 +75,7 @@ class Deployment(BrokerOperation):
         self.overrides: Options = overrides or {}
         self.adopts, self.size = False, ""
         self._is_restore = is_restore
-        self._may_resize = (
-            ctx.options.in_place is not False
-        )  # new resources may be applied to the running pod
+        self._may_resize = ctx.options.in_place is not False  # the running pod may get new resources
 
     def list_steps(self) -> list[str]:
         """Plan the broker's objects, login, volume and pod."""
