@@ -106,6 +106,7 @@ def check_broker_during_start(
 
     def test() -> str:
         for _attempt in Waiter(CONNECT_SECONDS, raise_if_start_failed).poll(POLL_SECONDS):
+            describe_wait(f"The test of NetworkPolicy {name} needs the broker's pod.")
             pod = ctx.kube.get("Pod", get_pod_name(name), ctx.namespace)
             if pod and pod["status"].get("podIP") and _list_container_ids(pod):
                 policies = ctx.kube.list_objects("NetworkPolicy", ctx.namespace).items

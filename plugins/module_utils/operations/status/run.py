@@ -185,8 +185,10 @@ def _count_stable_seconds(params: ModuleOptions, observation: Observation) -> fl
     """Return for how long a cluster that was healthy at the first check counts as healthy before that."""
     if params.assume_stable:
         return math.inf
-    ready_seconds = measure_ready_seconds(observation).values() if params.count_ready_time else ()
-    return max(0.0, min(min(ready_seconds, default=0.0), params.stable_seconds - MIN_WATCH_SECONDS))
+    if not params.count_ready_time:
+        return 0.0
+    ready_seconds = min(measure_ready_seconds(observation).values(), default=0.0)
+    return max(0.0, min(ready_seconds, params.stable_seconds - MIN_WATCH_SECONDS))
 
 
 def _describe_stability_wait(seconds: int, problems: Sequence[Reason]) -> str:
