@@ -42,7 +42,7 @@ def grow_broker_volume(ctx: ModuleContext, growth: GrowthPlan | None, result: Ob
     with report_changed_on_error(result["changed"]):
         lines = run_operation(BrokerVolumeGrowth(ctx))["plan"]
 
-    outcome = f"{'Planned' if ctx.check_mode else 'Expanded'} for the broker: {'; '.join(lines)}."
+    outcome = f"{'Planned' if ctx.check_mode else 'Done'} for the broker: {'; '.join(lines)}."
     sentences = (
         result["summary"],
         outcome if lines else "The broker's PVC keeps its size (pc_broker_storage_size).",
