@@ -15,6 +15,7 @@ from statistics import mode
 from tools.environment import COLLECTION, ROOT
 from tools.options.role_options import read_module_options
 from tools.options.table import Entry
+from tools.support.license_header import LICENSE_HEADER
 
 FILE = ROOT / "plugins/module_utils/base/options.py"
 MODULES_WITHOUT_CONTEXT = ("pc_summary", "pc_variables")
@@ -64,8 +65,7 @@ def render_typed_options() -> dict[Path, str]:
         for name, class_name in NESTED_CLASSES.items()
     ]
     blocks.append(CLASS + "".join(_format_field(name, specs[name]) for name in sorted(specs)))
-    license_header = "".join(Path(__file__).read_text().splitlines(keepends=True)[:2])
-    return {FILE: license_header + "\n\n".join([START, *blocks])}
+    return {FILE: LICENSE_HEADER + "\n\n".join([START, *blocks])}
 
 
 def _collect_specs() -> Mapping[str, Sequence[Entry]]:

@@ -13,6 +13,7 @@ from typing import Any
 
 from tools.environment import COLLECTION, ROOT
 from tools.options.role_options import ROLES, load_yaml, read_role_options
+from tools.support.license_header import LICENSE_HEADER
 
 FILE = ROOT / "plugins/plugin_utils/variables/usage.py"
 INTERNAL_PREFIX = "pc_shared_"
@@ -73,8 +74,7 @@ def render_variable_usage() -> dict[Path, str]:
         "BY_ROLE": by_role,
         "BY_ROLE_VARIABLE": sources,
     }
-    license_header = "".join(Path(__file__).read_text().splitlines(keepends=True)[:2])
-    return {FILE: license_header + START + "\n".join(_format_table(*item) for item in tables.items())}
+    return {FILE: LICENSE_HEADER + START + "\n".join(_format_table(*item) for item in tables.items())}
 
 
 def find_known_variables(texts: Iterable[str]) -> dict[str, bool]:

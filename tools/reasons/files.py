@@ -25,6 +25,7 @@ from typing import Any
 import yaml
 
 from tools.environment import ROOT
+from tools.support.license_header import LICENSE_HEADER
 from tools.support.progress import ToolError
 
 FOLDER = Path(__file__).parent
@@ -81,9 +82,8 @@ def render_module(subjects: Sequence[Subject]) -> str:
         )
         strings = (f"        {json.dumps(part, ensure_ascii=False)}" for part in parts)
         lines += [f'    "{code}": (', *strings, "    ),"]
-    license_header = "".join(Path(__file__).read_text().splitlines(keepends=True)[:2])
     codes = [f'    "{code}",' for code, entry in entries if not NAMES_PLAYBOOK.search(entry["hint"])]
     table = "\n".join(
         ["# fmt: off", "HINT_BY_CODE = {", *lines, "}", "CODES_WITHOUT_PLAYBOOK = {", *codes, "}"]
     )
-    return f"{license_header}{DOCSTRING}\nfrom __future__ import annotations\n\n{table}\n"
+    return f"{LICENSE_HEADER}{DOCSTRING}\nfrom __future__ import annotations\n\n{table}\n"

@@ -62,7 +62,7 @@ def test_option_table_rejects_an_entry_with_a_misspelled_key_or_role_name(tmp_pa
         OptionTable(write_table(tmp_path, pc_note=entry))
 
 
-def test_playbook_scan_finds_the_pc_variables_and_tells_which_of_them_are_booleans() -> None:
+def test_playbook_scan_finds_the_pc_variables_and_marks_the_booleans() -> None:
     text = (
         'x: "{{ pc_image | default(pc_storage_class) }}"\nrobustmq.placement_center.pc_health:'
         " {}\nnot_pc_this: 1"

@@ -539,7 +539,7 @@ def _check_pvc(
         pvc, f"{pvc_findings.PROVISIONING_FAILED}: {error}" if error else "it is not bound to a volume"
     )
     yield from pvc_findings.check_pvc_volume_unchanged(pvc, sts.annotations)
-    for resize in () if pvc_findings.find_failed_resize(pvc) else pvc_findings.check_pvc_resize_finished(pvc):
+    for resize in pvc_findings.check_no_resize_in_progress(pvc):
         yield pvc_findings.build_pvc_finding(pvc, "claim_resizing", resize.message)
     # The kubelet only measures mounted volumes, and other findings report a container that is not running.
     if member.pod is not None and member.pod.container_running:

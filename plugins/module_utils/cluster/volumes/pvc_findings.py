@@ -251,6 +251,12 @@ def find_failed_resize(pvc: Pvc) -> Reason | None:
     )
 
 
+def check_no_resize_in_progress(pvc: Pvc) -> Iterator[Reason]:
+    """Yield a finding if the volume's size may still change, which it does not after a failed expansion."""
+    if not find_failed_resize(pvc):
+        yield from check_pvc_resize_finished(pvc)
+
+
 def check_can_be_mounted_again(pvc: Pvc) -> Iterator[Reason]:
     """Yield a finding if the file system could not be expanded, because every mount tries that first."""
     failure = find_failed_resize(pvc)

@@ -25,7 +25,7 @@ from ...cluster.names import (
 )
 from ...cluster.volumes import model
 from ...cluster.volumes.model import StorageObservation
-from ...cluster.volumes.pvc_findings import check_pvc_resize_finished, find_failed_resize
+from ...cluster.volumes.pvc_findings import check_no_resize_in_progress
 from ...copies import commit_index
 from ...k8s.api_server_peers import API_SERVERS_ANNOTATION, CONFIGURED_SOURCES_ANNOTATION
 from ...records.names import TRIAL_ANNOTATION_PREFIX
@@ -150,7 +150,7 @@ def list_failed_preconditions(
         update_refusals += revisions.check_member_returns_unchanged(choice, observation)
     return [
         *update_refusals,
-        *_check_no_pvc_expansion(pvc),
+        *(finding.to_error() for finding in check_no_resize_in_progress(pvc)),
         *_check_snapshot_support(pvc, storage, options),
         *_check_pvc_retention_policy(storage, options),
     ]
@@ -159,12 +159,6 @@ def list_failed_preconditions(
 def find_member_pvc(storage: StorageObservation, member: Member) -> Pvc | None:
     """Return the member's PVC from the storage observation, or None if the member has no PVC."""
     return storage.pvcs.get(member.pvc.name) if member.pvc else None
-
-
-def _check_no_pvc_expansion(pvc: Pvc) -> Iterator[Refused]:
-    """Refuse to copy a volume whose size is changing. After a failed expansion, the size stays."""
-    for finding in () if find_failed_resize(pvc) else check_pvc_resize_finished(pvc):
-        yield finding.to_error()
 
 
 def _check_snapshot_support(

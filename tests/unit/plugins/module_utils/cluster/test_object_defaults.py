@@ -358,7 +358,7 @@ def test_module_reads_the_statefulsets_labels_to_inherit_only_once_when_it_first
     options = {**dict.fromkeys(AUTH_SPEC), "host": "http://127.0.0.1:9", "api_key": "k", "request_timeout": 1}
     ctx = ModuleContext(
         ModuleOptions.from_params(
-            {**options, "namespace": "n", "name": "pc", "labels": {"told": 1}, "annotations": {}}
+            {**options, "namespace": "n", "name": "pc", "labels": {"configured": 1}, "annotations": {}}
         ),
         False,
     )
@@ -367,4 +367,4 @@ def test_module_reads_the_statefulsets_labels_to_inherit_only_once_when_it_first
     ctx.create_api_client().create(build_pod())
     assert reads == ["StatefulSet/pc", "Service/pc", "LimitRange"] and bodies[0] == bodies[1]
     labels = bodies[0]["metadata"]["labels"]
-    assert labels["told"] == "1" and labels["owner"] == "a" and "cost" not in labels
+    assert labels["configured"] == "1" and labels["owner"] == "a" and "cost" not in labels
