@@ -64,6 +64,13 @@ class StoredBackup:
         return content
 
 
+class ExtraSteps(t.NamedTuple):
+    """The steps with which the pod that stores a volume also stores other files."""
+
+    store: DataMoverTask
+    read_back: DataMoverTask
+
+
 class CopySource(t.NamedTuple):
     """The PVC that a backup method reads to store one member's volume."""
 
@@ -76,7 +83,7 @@ class CopySource(t.NamedTuple):
     # The remaining fields add steps to the pod that stores a separate copy.
     tests_storage: bool = False  # the first step checks that the storage opens
     proof_pvc: str = ""  # an empty PVC into which the copy is read back
-    optional_steps: tuple[DataMoverTask, ...] = ()
+    extra_steps: ExtraSteps | None = None
 
 
 class StoredCopy(t.NamedTuple):
@@ -85,7 +92,7 @@ class StoredCopy(t.NamedTuple):
     location: Location
     files: tuple[HashedFile, ...]  # what the PVC had just before; with hashes, except for a live copy
     files_read_back: tuple[HashedFile, ...] | None = None  # None without a ``proof_pvc``
-    optional_logs: tuple[str, ...] = ()  # of the ``optional_steps`` that have succeeded
+    extra_log: str = ""  # of the step that has stored the files of ``extra_steps``
 
 
 def parse_stored_backup(

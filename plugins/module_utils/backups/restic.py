@@ -80,8 +80,11 @@ def _probe_repository(runner: JobRunner, job_name: str, lock_seconds: int = 0) -
 
     Both values are empty if the repository opens.
     """
+    task = jobs.limit_wait_for_lock(jobs.build_restic_task(job_name, "cat", "config"), lock_seconds)
     try:
-        result = runner.run(_build_probe_task(job_name, lock_seconds))
+        result = runner.run(
+            task._replace(retry_seconds=PROBE_RETRY_SECONDS, stall_seconds=SILENT_PROBE_SECONDS)
+        )
     except Refused as exc:
         return mover_output.MoverFailure(exc.reason, str(exc))
     if result.exit_code == 0:
@@ -89,32 +92,16 @@ def _probe_repository(runner: JobRunner, job_name: str, lock_seconds: int = 0) -
     return mover_output.classify_failure("restic", result.exit_code, result.log)
 
 
-def _build_probe_task(job_name: str, lock_seconds: int = 0) -> jobs.DataMoverTask:
-    task = jobs.limit_wait_for_lock(jobs.build_restic_task(job_name, "cat", "config"), lock_seconds)
-    return task._replace(retry_seconds=PROBE_RETRY_SECONDS, stall_seconds=SILENT_PROBE_SECONDS)
-
-
 def store_copy(runner: JobRunner, ref: BackupRef, source: CopySource) -> StoredCopy:
     """List the PVC's files and back them up with restic. The same pod runs the source's other steps.
 
     :raises Refused: restic failed, or did not store every file.
     """
-    name, tags, started_at = ref.object_name("store"), build_tags(ref, DATA_TAG), time.monotonic()
-    build_listing_task = jobs.build_file_listing_task if source.node else jobs.build_file_hashing_task
-    tasks = {"probe": _build_probe_task(name)} if source.tests_storage else {}
-    tasks["list"] = build_listing_task(name, source.pvc)
-    tasks["store"] = jobs.build_backup_task(
-        name, source.pvc, source.member_pvc, tags, source.node, source.reads_all
-    )
-    if source.proof_pvc:
-        # The ID is not known yet. Only a killed pod of this Job used these tags too, for the same files.
-        filters = ("--host", source.member_pvc, "--tag", ",".join(tags))
-        tasks["fill"] = jobs.build_restore_task(name, "latest", source.proof_pvc, *filters)
-        tasks["hash"] = jobs.build_file_hashing_task(name, source.proof_pvc)
-    placed = [task._replace(node=source.node, affinity=source.affinity) for task in tasks.values()]
-    all_logs = runner.run_steps_or_raise([*placed, *source.optional_steps], format_progress)
+    name, started_at = ref.object_name("store"), time.monotonic()
+    tasks = _build_storing_tasks(ref, source)
+    placed = [task._replace(name=name, node=source.node, affinity=source.affinity) for task in tasks.values()]
+    logs = dict(zip(tasks, runner.run_steps_or_raise(placed, format_progress), strict=True))
 
-    logs = dict(zip(tasks, all_logs, strict=False))
     files = verification.read_file_list(name, logs["list"], needs_hashes=not source.node)
     summaries = mover_output.list_messages_of_type(logs["store"], "summary")
     summary = summaries[-1] if summaries else {}
@@ -139,8 +126,31 @@ def store_copy(runner: JobRunner, ref: BackupRef, source: CopySource) -> StoredC
         Location(repository=runner.mover.repository, snapshot=snapshot_id),
         files,
         verification.read_file_list(name, logs["hash"], needs_hashes=True) if source.proof_pvc else None,
-        tuple(all_logs[len(tasks) :]),
+        logs.get("extra", ""),
     )
+
+
+def _build_storing_tasks(ref: BackupRef, source: CopySource) -> dict[str, jobs.DataMoverTask]:
+    """Return the steps of the pod that stores a PVC, in order. Each further stage costs about a second."""
+    tags = build_tags(ref, DATA_TAG)
+    store = jobs.build_backup_task("", source.pvc, source.member_pvc, tags, source.node, source.reads_all)
+    if source.node:  # the list shows which files the running server replaces during the copy
+        return {"list": jobs.build_file_listing_task("", source.pvc), "store": store}
+
+    tasks = {"extra": source.extra_steps.store} if source.extra_steps else {}
+    tasks["store"] = store
+    if source.tests_storage:
+        first = next(iter(tasks))
+        tasks[first] = jobs.add_repository_test(tasks[first])
+    together = {"list": jobs.build_file_hashing_task("", source.pvc)}
+    if source.proof_pvc:
+        # The ID is not known yet. Only a killed pod of this Job used these tags too, for the same files.
+        filters = ("--host", source.member_pvc, "--tag", ",".join(tags))
+        tasks["fill"] = jobs.build_restore_task("", "latest", source.proof_pvc, *filters)
+        tasks["hash"] = jobs.build_file_hashing_task("", source.proof_pvc)
+    if source.extra_steps:
+        together["extra read back"] = source.extra_steps.read_back
+    return tasks | {key: task._replace(joins_previous=True) for key, task in together.items()}
 
 
 def store_manifest(
@@ -154,7 +164,7 @@ def store_manifest(
     tags = ",".join([*build_tags(ref, MANIFEST_TAG), build_series_tag(manifest, signed.signature)])
     args = ("backup", "--host", host, "--tag", tags, "--force", jobs.CONFIGMAP_MOUNT)
     name = ref.object_name(manifests.UNFINISHED_MANIFEST_SUFFIX)
-    listing = restic_retention.build_listing_task(ref, name)._replace(is_optional=True)
+    listing = restic_retention.build_listing_task(ref, name)._replace(is_optional=True, joins_previous=True)
     _log, *listed = runner.run_steps_or_raise([jobs.build_restic_task(name, *args, configmap=name), listing])
     with contextlib.suppress(Refused):
         return {snapshot["id"] for snapshot in restic_retention.read_listing(name, "".join(listed))}

@@ -14,7 +14,7 @@ from __future__ import annotations
 import base64
 import hashlib
 import secrets
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 from ..base.aliases import Object
@@ -30,6 +30,7 @@ from ..records.manifest import Manifest, StoredSecrets
 from ..records.names import BackupRef
 from ..render import admin_credentials
 from ..server.profiles import Profile
+from .manifests import ExtraSteps
 from .restic_manifests import generate_read_only_job_prefix
 from .restic_tags import DATA_TAG, build_tags
 
@@ -63,26 +64,25 @@ class SecretsToStore:
     names: Mapping[str, str]  # of those that exist, by kind
     problems: tuple[str, ...]  # why the others are left out
 
-    def build_steps(self, ref: BackupRef) -> tuple[jobs.DataMoverTask, ...]:
-        """Return the optional steps with which another Job stores the Secrets and reads them back."""
+    def build_steps(self, ref: BackupRef) -> ExtraSteps | None:
+        """Return the steps with which another Job stores the Secrets; None if there are no Secrets."""
         if not self.names:
-            return ()
+            return None
         filters = ("--host", ref.name, "--tag", ",".join(build_tags(ref, DATA_TAG)), "--path", FOLDER)
-        steps = self._build_storing_task(ref), _build_reading_task("", "latest", *filters)
-        return tuple(step._replace(is_optional=True) for step in steps)
+        return ExtraSteps(self._build_storing_task(ref), _build_reading_task("", "latest", *filters))
 
     def store(
-        self, runner: JobRunner, ref: BackupRef, step_logs: Sequence[str] = ()
+        self, runner: JobRunner, ref: BackupRef, step_log: str = ""
     ) -> tuple[StoredSecrets | None, list[Reason]]:
         """Store the Secrets and read them back. Return the manifest's entry, if any, and the warnings.
 
-        :param step_logs: of ``build_steps``. If both steps have succeeded, no Job is needed.
+        :param step_log: the log of the storing step, if another Job has run ``build_steps``.
         :raises Refused: the repository is damaged.
         """
         problems, stored = list(self.problems), None
         try:
             if self.names:
-                stored = StoredSecrets(self._store(runner, ref, step_logs), tuple(sorted(self.names)))
+                stored = StoredSecrets(self._store(runner, ref, step_log), tuple(sorted(self.names)))
                 runner.log(f"stored these Secrets in the repository: {', '.join(self.names.values())}")
         except PcError as error:
             if get_rule(error.reason).control_lost or error.reason == "data_damaged":
@@ -92,16 +92,16 @@ class SecretsToStore:
             Reason("secrets_omitted", f"The backup lacks a Secret: {problem}") for problem in problems
         ]
 
-    def _store(self, runner: JobRunner, ref: BackupRef, step_logs: Sequence[str]) -> str:
+    def _store(self, runner: JobRunner, ref: BackupRef, step_log: str) -> str:
         """Return the ID of the restic snapshot."""
         task = self._build_storing_task(ref)
-        log = step_logs[0] if step_logs else runner.run_or_raise(task).log
+        log = step_log or runner.run_or_raise(task).log
         summary = next(iter(mover_output.list_messages_of_type(log, "summary")), {})
         if summary.get("total_files_processed") != len(task.extra_mounts):
             names = " or ".join(self.names.values())
             raise Refused("secrets_omitted", f"A key is missing in Secret {names}.")
         snapshot_id = mover_output.validate_snapshot_id(summary.get("snapshot_id"))
-        if len(step_logs) < 2:
+        if not step_log:
             # Unchanged Secrets are not uploaded again, so they depend on the pack file of an earlier backup.
             runner.run_or_raise(_build_reading_task(ref.object_name("reread"), snapshot_id))
         return snapshot_id

@@ -56,7 +56,7 @@ UNBOUND_PVC_SECONDS = 30.0  # after this long, a PVC for which no volume is bein
 # How long a test of the repository may log nothing. On a busy node, restic needs long to derive its key.
 SILENT_PROBE_SECONDS = 60.0
 # While a member is stopped: how long restic may stall before a second pod tests the repository, how long that
-# test may retry an error, and how long a pod may wait for a node.
+# test may retry an error, and how long a pod may wait for a node. The first two also apply to a backup's start.
 URGENT_STALL_SECONDS, URGENT_RETRY_SECONDS, URGENT_SCHEDULING_SECONDS = 12, 20, 40
 # The kubelet sends this text, with status 200, in place of the log of a container that it has removed.
 KUBELET_LOG_ERROR = "unable to retrieve container logs"
@@ -177,16 +177,31 @@ class JobRunner:
 
         :raises Refused: a program failed or was killed.
         """
-        combined = jobs.combine_steps(tasks)
         with contextlib.suppress(_SidecarInjected):
-            result = self.run_or_raise(combined, format_progress)
+            result = self._run_in_one_pod(tasks, format_progress)
             return [*result.earlier_logs, *([result.log] if result.exit_code == 0 else [])]
-        logs = []
+        first, logs = tasks[0], []
         for task in (task for task in tasks if not task.is_optional):
-            self.delete_job_and_wait(combined.name)
-            alone = task._replace(name=combined.name, node=combined.node, affinity=combined.affinity)
+            self.delete_job_and_wait(first.name)
+            alone = task._replace(
+                name=first.name, node=first.node, affinity=first.affinity, joins_previous=False
+            )
             logs.append(self.run_or_raise(alone, format_progress).log)
         return logs
+
+    def _run_in_one_pod(
+        self, tasks: Sequence[DataMoverTask], format_progress: Callable[[str], str]
+    ) -> JobResult:
+        """Run the last steps together, unless the sum of their resources may be too much for the pod."""
+        if any(task.joins_previous for task in tasks) and not self.mover.resources:
+            try:
+                return self.run_or_raise(jobs.combine_steps(tasks), format_progress)
+            except Refused as error:  # a LimitRange can give each container resources
+                if FAILED_CREATE_REASON not in str(error):
+                    raise
+            self.delete_job_and_wait(tasks[0].name)
+        in_order = [task._replace(joins_previous=False) for task in tasks]
+        return self.run_or_raise(jobs.combine_steps(in_order), format_progress)
 
     @contextlib.contextmanager
     def run_in_background(
@@ -298,6 +313,7 @@ class JobRunner:
         last_logged_key = ""
         known_states: set[str] = set()  # returning to an earlier state is not progress
         pod_names: set[str] = set()
+        has_progressed = False
         while True:
             self.waiter.check()
             status = self.waiter.retry(lambda: self._read_job_status(task))
@@ -341,7 +357,11 @@ class JobRunner:
             if self._is_waiting_useless(task, status, stalled_seconds):
                 return self._end_stalled_job(status, stalled_seconds)
             is_probe_due = min(stalled_seconds, time.monotonic() - probed_at) > URGENT_STALL_SECONDS
-            if self.is_urgent and is_probe_due and status.is_running and status.step.needs_repository:
+            has_progressed |= status.step.tests_repository and bool(
+                mover_output.parse_progress(status.log_tail)
+            )
+            is_tested = self.is_urgent or (status.step.tests_repository and not has_progressed)
+            if is_tested and is_probe_due and status.is_running and status.step.needs_repository:
                 self._raise_if_repository_is_down(task.name)
                 probed_at = time.monotonic()
             self.kube.wait_for_change("Pod", self.mover.namespace, status.resource_version, POLL_SECONDS)
@@ -390,7 +410,7 @@ class JobRunner:
             prober.run_or_raise(task._replace(retry_seconds=URGENT_RETRY_SECONDS))
         except PcError as error:  # any other error, such as a full quota, says nothing about the repository
             if error.reason.startswith("repository_"):
-                text = f"The repository stopped working during Job {job_name}, so the copy was ended. {error}"
+                text = f"The repository does not work, so Job {job_name} was ended. {error}"
                 raise Refused(error.reason, text, error.hint) from error
 
     def _choose_stall_timeout(self, task: DataMoverTask, status: JobStatus) -> float:
@@ -418,8 +438,9 @@ class JobRunner:
         pod_name = pod.get("metadata", {}).get("name", "")
         phase = pod.get("status", {}).get("phase")
         step = next((step for step in task.steps if get_exit_code(pod, step.container) != 0), task)
-        needs_network_early = any(each.program == "restic" for each in task.earlier_steps)
-        if needs_network_early and step is not task and pod and len(pod["spec"]["containers"]) > 1:
+        needs_network_early = any(each.program == "restic" for each in task.init_steps)
+        has_sidecar = pod and len(pod["spec"]["containers"]) > len(task.steps) - len(task.init_steps)
+        if needs_network_early and has_sidecar and step in task.init_steps:
             raise _SidecarInjected
         container_state = get_container_status(pod, step.container).get("state", {})
         if phase == "Pending" and container_state.keys() & {"running", "terminated"}:
@@ -457,7 +478,9 @@ class JobRunner:
         stuck_reason = "" if pod else self._explain_missing_pod(job)
         if phase == "Pending":
             events = list_object_events(self.kube, self.mover.namespace, pod["metadata"]["uid"])
-            stuck_reason = explain_pending_pod(pod, task.container, events)
+            stuck_reason = explain_pending_pod(
+                pod, (task if step in task.init_steps else step).container, events
+            )
         is_running = phase == "Running" and not has_exited
         lingering_pod = None
         if has_exited and phase == "Running" and not names.is_terminating(pod):

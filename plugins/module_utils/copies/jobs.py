@@ -105,8 +105,12 @@ class DataMoverTask(t.NamedTuple):
     stall_seconds: float = math.inf  # how long the program may log no progress, if less than the step timeout
     password_key: str = ""  # the key of the backup Secret that restic uses in place of RESTIC_PASSWORD
     is_optional: bool = False  # as one of a pod's last steps, it may fail without failing the earlier ones
+    joins_previous: bool = False  # as one of a pod's last steps, it may run together with the step before it
+    tests_repository: bool = (
+        False  # the step is ended if the repository does not work before its first progress
+    )
     # The remaining fields are set by ``combine_steps``.
-    earlier_steps: tuple[DataMoverTask, ...] = ()  # they run first, in init containers of this task's pod
+    earlier_steps: tuple[DataMoverTask, ...] = ()  # the other containers of this task's pod
     name_suffix: str = ""  # of the container and its cache, if an earlier step runs the same program
     pvc_volume: str = "data"  # the name of the pod's volume for ``pvc``
 
@@ -114,6 +118,11 @@ class DataMoverTask(t.NamedTuple):
     def steps(self) -> tuple[DataMoverTask, ...]:
         """Return the tasks of the pod's containers, in the order in which they run."""
         return (*self.earlier_steps, self)
+
+    @property
+    def init_steps(self) -> tuple[DataMoverTask, ...]:
+        """Return the steps that run in init containers. The remaining steps then run together."""
+        return self.steps[: max(index for index, step in enumerate(self.steps) if not step.joins_previous)]
 
     @property
     def container(self) -> str:
@@ -205,11 +214,11 @@ def build_job(mover: DataMoverConfig, task: DataMoverTask) -> Object:
         "automountServiceAccountToken": False,
         "enableServiceLinks": False,
         "securityContext": dict(mover.security_context),
-        "containers": [_build_container(mover, task)],
+        "containers": [_build_container(mover, step) for step in task.steps[len(task.init_steps) :]],
         "volumes": list(volumes.values()),
     }
-    if task.earlier_steps:
-        pod_spec["initContainers"] = [_build_container(mover, step) for step in task.earlier_steps]
+    if task.init_steps:
+        pod_spec["initContainers"] = [_build_container(mover, step) for step in task.init_steps]
     if task.node:
         pod_spec["nodeName"] = task.node
     if task.affinity:
@@ -460,6 +469,11 @@ def limit_wait_for_lock(task: DataMoverTask, seconds: int = 45) -> DataMoverTask
         args=(*task.args, "--retry-lock", f"{seconds}s"),
         fatal_exit_codes=(*task.fatal_exit_codes, LOCKED_EXIT_CODE),
     )
+
+
+def add_repository_test(task: DataMoverTask) -> DataMoverTask:
+    """Return a restic task that soon fails if the repository is locked or does not open."""
+    return limit_wait_for_lock(task, 0)._replace(tests_repository=True)
 
 
 def build_backup_task(

@@ -65,6 +65,7 @@ def test_backup_of_a_member_and_the_broker_starts_five_pods_and_reopens_a_lost_r
     assert read_verified_manifest(members, backup["id"])["secrets"]["kinds"] == ["admin", "tls"]
     counts = [len(pods.list_specs(f"{backup['id']}{part}")) for part in ("", "-store", "-open", "-papers")]
     assert counts == [5, 2, 2, 1] and not pods.list_specs("find")
+    assert sorted(len(spec["initContainers"]) for spec in pods.list_specs("store")) == [2, 3]
     check_pods_keep_away_from_the_broker(members, pods)
 
     assert len(create_backup(members, **RESTIC, pc_keep_last=1)["removed"]) == 2
@@ -80,8 +81,10 @@ def test_restic_and_rclone_share_a_pod_for_each_volume_unless_a_service_mesh_inj
     with PodRecorder(members) as pods:
         backup = create_backup(members, **repository)
     assert (backup["level"], backup["complete"]) == (2, True)
-    steps = ["rclone", "restic", "restic-2", "rclone-2"]
-    assert pods.list_programs("store", "fill", "secrets") == [steps, [*steps, "restic-3", "restic-4"]]
+    assert pods.list_programs("store", "fill", "secrets") == [
+        ["restic", "restic-2", "rclone", "rclone-2"],
+        ["restic", "restic-2", "restic-3", "rclone", "rclone-2", "restic-4"],
+    ]
     check_pods_keep_away_from_the_broker(members, pods)
 
     with PodRecorder(members) as pods:

@@ -193,9 +193,9 @@ def _verify_and_store_secrets(
 
     main_volume = captured.volumes[captured.main_copy.member.ordinal]
     if main_volume.source == "snapshot":
-        main_volume.optional_steps = to_store.build_steps(ref)
+        main_volume.extra_steps = to_store.build_steps(ref)
         verify_volumes(backup_run, captured, statefulset)
-        secrets, warnings = to_store.store(runner, ref, main_volume.optional_logs)
+        secrets, warnings = to_store.store(runner, ref, main_volume.extra_log)
     else:
         with ThreadPoolExecutor(1) as pool:
             first_attempt = pool.submit(to_store.store, runner, ref)

@@ -7,7 +7,7 @@ from __future__ import annotations
 import time
 from dataclasses import dataclass, field, replace
 
-from ...backups.manifests import CopySource, StoredCopy
+from ...backups.manifests import CopySource, ExtraSteps, StoredCopy
 from ...base.aliases import Object
 from ...base.errors import Refused, raise_first
 from ...cluster import views
@@ -17,7 +17,6 @@ from ...cluster.model import Member, Pvc
 from ...cluster.volumes.observe import StorageObserver
 from ...copies import verification
 from ...copies.job_runner import MOUNT_REJECTED_PATTERN
-from ...copies.jobs import DataMoverTask
 from ...engine.pods.pending_pods import FAILED_CREATE_REASON
 from ...k8s.client import require_statefulset
 from ...k8s.lookups import try_read_volume
@@ -66,8 +65,8 @@ class VolumeCopy:
     raft_state: dict[str, OpenedGroup] | None = None  # None if no server has opened the copy
     unusable_reason: str = ""  # why a restore must not use the copy
     failure_hint: str = ""  # of the error that kept the copy from being stored
-    optional_steps: tuple[DataMoverTask, ...] = ()  # for the pod that stores a VolumeSnapshot's files
-    optional_logs: tuple[str, ...] = ()  # of those that have succeeded
+    extra_steps: ExtraSteps | None = None  # for the pod that stores a VolumeSnapshot's files
+    extra_log: str = ""  # empty if that pod has not run them
     _proof_pvc: str = ""  # if it was created before the copy was stored
     _files_read_back: tuple[HashedFile, ...] | None = None  # by the pod that has stored the copy
     _files_before: tuple[HashedFile, ...] = ()  # of a live copy: what the volume had before restic started
@@ -229,7 +228,7 @@ class VolumeCopy:
             combined = source._replace(
                 tests_storage=not run.storage.is_open,
                 proof_pvc=self._proof_pvc,
-                optional_steps=self.optional_steps,
+                extra_steps=self.extra_steps,
             )
             try:
                 return run.store_copy(combined, self.previous_bytes)
@@ -244,7 +243,7 @@ class VolumeCopy:
     def _keep(self, stored: StoredCopy) -> None:
         self.storage_location = {self.run.options.method: stored.location}
         self.files, self._files_read_back = stored.files, stored.files_read_back
-        self.optional_logs = stored.optional_logs
+        self.extra_log = stored.extra_log
 
     def _back_up_stopped_member(self) -> None:
         """Stop the member, read its volume, and start the member again."""

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
 import pytest
@@ -195,6 +196,39 @@ def test_failed_optional_step_only_loses_its_own_log() -> None:
     assert run_two_steps((0, 3), second=optional)[0] == ["log of restic"]
     with pytest.raises(Refused):
         run_two_steps((12, None), second=optional)
+
+
+class RecordingKube(FakeKube):
+    """Records each Job's numbers of init containers and containers. A quota allows ``max_containers``."""
+
+    def __init__(self, max_containers):
+        super().__init__(0, sidecar=False)
+        self.max_containers, self.shapes, self.has_job = max_containers, [], False
+
+    def create(self, obj):
+        spec = obj["spec"]["template"]["spec"]
+        self.shapes.append((len(spec.get("initContainers", ())), len(spec["containers"])))
+        if len(spec["containers"]) > self.max_containers:
+            raise Refused("mover_stuck", "FailedCreate: exceeded quota")
+        self.has_job = True
+        return super().create(obj)
+
+    def get(self, *args):
+        return super().get(*args) if self.has_job else None
+
+    def list_objects(self, *args):
+        return super().list_objects(*args) if self.has_job else ObjectList([], "1")
+
+
+@pytest.mark.parametrize(
+    ("resources", "max_containers", "shapes"),
+    [({}, 2, [(1, 2)]), ({}, 1, [(1, 2), (2, 1)]), ({"limits": {"memory": "1Gi"}}, 2, [(2, 1)])],
+)
+def test_last_steps_run_together_only_if_their_resources_do_not_add_up(resources, max_containers, shapes):
+    kube, mover = RecordingKube(max_containers), dataclasses.replace(MOVER, resources=resources)
+    steps = [TASK, TASK, TASK._replace(joins_previous=True)]
+    assert JobRunner(kube, mover, print, Waiter(5.0)).run_steps_or_raise(steps) == ["[]"] * 3
+    assert kube.shapes == shapes
 
 
 def test_existing_mover_job_matches_the_desired_job_despite_a_sidecar_but_not_with_other_arguments() -> None:
