@@ -17,6 +17,7 @@ from collections.abc import Iterable
 import pytest
 import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import list_steps
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
     KUBECTL_COMMAND_PATTERN,
@@ -236,7 +237,7 @@ def has_risky_command(text):
     """Return whether the summary would turn this text into a command that deletes or reverts."""
     risky = re.compile(r"\.(destroy|rollback)\b|pc_(restore_rollback|restore_clone|discard\w*|confirm\w*)=")
     target = commands.ClusterArguments({}, is_command_line_complete=True)
-    offered = commands.build_commands_from_hint(text.replace("``", ""), QUOTED.findall(text), target, "wake")
+    offered = commands.build_commands(list_steps(text), target, "wake")
     return any(map(risky.search, offered))
 
 
@@ -251,7 +252,6 @@ def test_messages_outside_the_hint_table_name_a_deleting_or_reverting_command_on
     paths = [each.path.partition("/")[2] for each in ALL_TEXTS if has_risky_command(each.text)]
     assert sorted(path for path in paths if path != "base/reason_hints.py") == [
         "operations/deploy/startup/bootstrap_run.py",  # the first start never finished
-        "operations/protect/protection.py",  # the API server's message, which offers no command
         "operations/restore/volume_restorer.py",  # no member has stopped yet
         "operations/restore/volume_restorer.py",
         "operations/upgrade/checks.py",  # the first start never finished

@@ -8,6 +8,7 @@ import re
 
 import pytest
 import yaml
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import list_steps
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.option_spelling import CHOICES
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import commands
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import unused_variables
@@ -79,10 +80,7 @@ def list_advised_runs() -> list[tuple[str, str, str]]:
     """Return the playbook, variable and value of each command that a summary can build from a message."""
     runs = set()
     for text in TEXTS:
-        literals = re.findall(r"``([^`]+)``", text)
-        for command in commands.build_commands_from_hint(
-            text.replace("``", ""), literals, commands.ClusterArguments({}), current="none"
-        ):
+        for command in commands.build_commands(list_steps(text), commands.ClusterArguments({}), "none"):
             for playbook in re.findall(rf"^ansible-playbook {commands.COLLECTION}\.(\w+)", command):
                 runs |= {(playbook, *setting) for setting in re.findall(r"(pc_\w+)=(\S+)", command)}
     return sorted(runs)
@@ -131,7 +129,7 @@ def test_every_run_that_a_message_advises_can_be_launched_from_awx(
 
 
 def test_awx_surveys_accept_every_variable_value_that_a_message_tells_the_user_to_set() -> None:
-    settings = {each for text in TEXTS for each in commands.SETTING.findall(text.replace("``", ""))}
+    settings = {each for text in TEXTS for each in re.findall(r"\b(pc_\w+)=([\w,:/@+%-]+)", text)}
     rejected = {
         (variable, value)
         for variable, value in settings

@@ -5,8 +5,8 @@
 The meaning and the hint of each code are written in ``tools/reasons/subjects``. To find where a code is
 raised, search for ``"CODE"``.
 
-The run summary turns a hint into commands (``plugin_utils/output/commands.py``). It builds one for each
-playbook that is quoted by its short name, and adds each ``pc_x=value``. A step that is right only after the
+The run summary offers a command for each step that a hint marks as code (``hint_steps.py``): a playbook
+that is quoted by its short name, with each ``pc_x=value``. A step that is right only after the
 operator has made a decision must not become such a command. For that step, a hint gives the playbook's full
 name, and writes "set ``pc_x`` to true". An upper-case word, as in ``pc_ordinal=ORDINAL``, is a
 placeholder that ``get_hint`` can fill in.

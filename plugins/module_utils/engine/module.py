@@ -14,6 +14,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 from ..base.aliases import PROGRESS_FILE_VARIABLE, Options
 from ..base.errors import BadInput, PcError, Refused, raise_first
+from ..base.hint_steps import list_steps
 from ..base.options import ModuleOptions
 from ..base.reasons import get_hint
 from ..base.redact import Redactor, redact_url, sanitize_line, sanitize_result
@@ -287,13 +288,18 @@ def _format_failure(error: PcError, kubectl: str) -> dict[str, t.Any]:
     messages = {key: sanitize_line(text) for key, text in texts.items()}
     facts = _hide_secrets_in_messages(sanitize_result({"changed": False, **error.partial_result}))
     failure = kubectl_commands.add_kubectl_flags({**facts, **messages}, kubectl)
-    if literals := kubectl_commands.list_backticked_texts(failure["hint"]):
-        failure["hint_literals"] = literals  # the summary derives its commands from these
-    return {**_strip_message_markup(failure), "reason": error.reason}
+    return {**_strip_message_markup(failure), **_describe_steps(failure["hint"]), "reason": error.reason}
 
 
 def _format_success(result: dict[str, t.Any], kubectl: str) -> dict[str, t.Any]:
     output = dict(result)
     for name in result.keys() - VERBATIM_KEYS:
         output[name] = kubectl_commands.add_kubectl_flags(sanitize_result(result[name]), kubectl)
-    return _strip_message_markup(output)
+    hints = (reason.get("next") for reason in output.get("reasons") or ())
+    return {**_strip_message_markup(output), **_describe_steps(next(filter(None, hints), ""))}
+
+
+def _describe_steps(hint: str) -> dict[str, t.Any]:
+    """Return the result key from which the summary builds its commands; empty if the hint has no step."""
+    steps = [step._asdict() for step in list_steps(hint)]
+    return {"hint_steps": steps} if steps else {}

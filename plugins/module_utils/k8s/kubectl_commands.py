@@ -13,6 +13,7 @@ from collections.abc import Iterable, Mapping
 
 from ..base.aliases import ReadOnlyDict
 from ..base.errors import PcError
+from ..base.hint_steps import LITERAL
 from ..base.redact import Redactor
 from .login import auth, kubeconfig
 
@@ -31,13 +32,6 @@ FLAG_BY_OPTION = {
     "client_key": "--client-key",
     "impersonate_user": "--as",
 }
-# Markup starts a word. Other backticks are data, such as part of a repository's path.
-LITERAL = re.compile(r"(?<![^\s(])``([^`]+)``")
-
-
-def list_backticked_texts(text: str) -> list[str]:
-    """Return the parts of the text that are in double backticks."""
-    return LITERAL.findall(text)
 
 
 def strip_backticks(value: T) -> T:

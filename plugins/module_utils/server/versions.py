@@ -99,7 +99,7 @@ def check_version_change(
             f"Cannot change to version {parse_image_tag(target_image)}: it is older than"
             f" {format_version(newest)}, which a member runs."
         )
-        # The playbook name is not in backticks, because the command to paste must repeat the same playbook.
+        # Without backticks, the summary offers no rollback for pasting: it is only an alternative.
         hint = (
             "To downgrade anyway, set ``pc_allow_downgrade=true`` (module option ``allow_downgrade``). To"
             " undo an upgrade, use the rollback playbook instead."

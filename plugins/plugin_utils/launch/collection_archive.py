@@ -11,10 +11,10 @@ import pathlib
 import tarfile
 from collections.abc import Iterable
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import PLAYBOOKS
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.launch.module_start import (
     PLUGINS_FOLDER,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.commands import PLAYBOOKS
 
 # A user may keep variables and credentials next to the playbooks of a clone, so no pattern matches those.
 OWN_FILES = (

@@ -9,11 +9,14 @@ evaluates a value as a template.
 from __future__ import annotations
 
 import dataclasses
-import re
 import shlex
-from collections.abc import Callable, Collection, Container, Iterable, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import (
+    TARGET_VARIABLES,
+    Step,
+)
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.run_arguments import (
     Connection,
     ExtraVar,
@@ -21,14 +24,6 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.r
 )
 
 COLLECTION = "robustmq.placement_center"
-PLAYBOOKS = (
-    "broker",
-    *("backup", "deploy", "destroy", "drain", "drill", "evidence", "expand", "fence", "gather", "hibernate"),
-    *("history", "pause", "recover", "replace_member", "report", "restart", "restore", "rollback", "scale"),
-    *("fleet", "monitoring", "schedule", "status", "upgrade", "wake"),
-)
-# A hint never changes these variables, because they select the cluster.
-TARGET_VARIABLES = ("pc_namespace", "pc_name", "pc_kubeconfig", "pc_context", "pc_hosts")
 CONFIRMATIONS = frozenset(
     {"pc_confirm", "pc_confirm_backup", "pc_discard", "pc_discard_messages", "pc_node_off"}
 )
@@ -65,11 +60,6 @@ SCHEDULE_VARIABLES_PLACEHOLDER = "@YOUR_SCHEDULE_VARIABLES.yml"
 SIZE_VARIABLES = frozenset({"pc_replicas", "pc_storage_size"})
 REPEAT_INSTRUCTION = "Repeat this run"
 STATUS_VARIABLES = frozenset({"pc_min_free_percent", "pc_profile"})  # all that hints set and status reads
-PLAYBOOK_NAME = re.compile(rf"(?<![\w=./-])({'|'.join(PLAYBOOKS)})(?![\w=/-])(?! (?:option|role|key|value))")
-SETTING = re.compile(r"(?<![\w.])(pc_\w+)=([\w.,:/@+%-]*[\w%]|\[[\w, ]*\])(?=[.,:;)]*(?:\s|$))", re.ASCII)
-SENTENCE_END = re.compile(r"(?<=[.;])\s+")
-SINGLE_QUOTED = re.compile(r"'[^']*'")
-SHELL_SYNTAX = re.compile(r"""[;&|$`<>()\\"'\n]""")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -158,35 +148,21 @@ def describe_omitted_settings(target: ClusterArguments, offered: Iterable[str]) 
     )
 
 
-def build_commands_from_hint(
-    hint: str, literals: Collection[str], target: ClusterArguments, current: str
-) -> list[str]:
-    """Return ready-to-paste commands for the playbooks and kubectl calls in a hint, in the same order.
+def build_commands(steps: Iterable[Step], target: ClusterArguments, current: str) -> list[str]:
+    """Return a ready-to-paste command for each step.
 
-    A ``pc_x=value`` setting in the hint is passed to the last playbook named before it in the same sentence.
-    If none is named before it, the setting goes to the first playbook of that sentence. If the sentence names
-    no playbook, the setting goes to the running playbook.
-
-    :param literals: the parts of the hint that were marked as code with double backticks.
     :param current: the playbook that is running.
     """
-    positioned = []
-    for literal in literals:
-        if literal.startswith(("kubectl ", "env KUBECONFIG=")) and literal in hint:
-            if not SHELL_SYNTAX.search(SINGLE_QUOTED.sub("", literal)):
-                positioned.append((hint.index(literal), literal))
-            hint = hint.replace(literal, "#" * len(literal))  # keeps the positions
-
-    for sentence in SENTENCE_END.split(hint):
-        for playbook, settings in _find_playbooks_in_sentence(sentence, literals, current):
-            if playbook != current:
-                command = build_follow_up_command(target, playbook, settings, current)
-            elif current != "status" or settings.keys() <= STATUS_VARIABLES:
-                command = build_rerun_command(target, playbook, settings)
-            else:
-                continue  # the variable belongs to an operation that the finding would block
-            positioned.append((hint.index(sentence) + len(sentence), command))
-    return list(dict.fromkeys(command for _position, command in sorted(positioned, key=lambda item: item[0])))
+    built = []
+    for step in steps:
+        if step.kubectl:
+            built.append(step.kubectl)
+        elif step.playbook not in ("", current):
+            built.append(build_follow_up_command(target, step.playbook, step.settings, current))
+        # Any other variable belongs to an operation that the finding would block.
+        elif current != "status" or step.settings.keys() <= STATUS_VARIABLES:
+            built.append(build_rerun_command(target, current, step.settings))
+    return list(dict.fromkeys(built))
 
 
 def build_follow_up_command(
@@ -236,24 +212,3 @@ def _has_deploy_variables(target: ClusterArguments) -> bool:
     stored = target.given_names - {each.name for each in target.extra_vars}
     has_storage = "pc_storage_class" in stored or "pc_storage_size" in stored
     return target.is_command_line_complete and "pc_image" in stored and has_storage
-
-
-def _find_playbooks_in_sentence(
-    sentence: str, literals: Collection[str], current: str
-) -> list[tuple[str, dict[str, str]]]:
-    """Return a (playbook, variables) pair for each playbook that one sentence of a hint says to run."""
-    mentions = [
-        match
-        for match in PLAYBOOK_NAME.finditer(sentence)
-        if match[1] in literals or sentence.startswith(" playbook", match.end())
-    ]
-    settings = [match for match in SETTING.finditer(sentence) if match[1] not in TARGET_VARIABLES]
-    if not mentions and not settings:
-        return []
-
-    playbooks = [match[1] for match in mentions] or [current]
-    runs: list[tuple[str, dict[str, str]]] = [(playbook, {}) for playbook in playbooks]
-    for setting in settings:
-        earlier = sum(match.start() < setting.start() for match in mentions)
-        runs[max(earlier - 1, 0)][1].setdefault(setting[1], setting[2])
-    return runs

@@ -10,6 +10,10 @@ import typing as t
 from collections.abc import Container, Iterable, Mapping, Sequence
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import end_sentence
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import (
+    Step,
+    list_steps,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.reasons import get_rule
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.redact import sanitize_line
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health.warning_list import (
@@ -17,6 +21,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.messages.message_risk import (
     add_counts,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
+    strip_backticks,
 )
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import commands
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.outcome import find_last_state
@@ -39,22 +46,24 @@ BAD_REQUEST = frozenset(
     | {"config_owned", "config_other_version", "log_level_invalid", "receipt_missing", "receipt_unreadable"}
 )
 NEXT_BY_STATE = {
-    "canary": "Check the upgraded member. Then run the upgrade playbook with pc_canary=false to continue,"
-    " or run the rollback playbook.",
-    "paused": "Run the pause playbook with pc_paused=false to allow updates again.",
+    "canary": "Check the upgraded member. Then run the ``upgrade`` playbook with ``pc_canary=false`` to continue,"
+    " or run the ``rollback`` playbook.",
+    "paused": "Run the ``pause`` playbook with ``pc_paused=false`` to allow updates again.",
 }
 NEXT_BY_OPERATION = {
-    "deploy": "Connect your MQTT brokers to the cluster, then run the backup playbook.",
+    "deploy": "Connect your MQTT brokers to the cluster, then run the ``backup`` playbook.",
     "evidence": "Review the support bundle before you share it.",
-    "hibernate": "To start the members again, run the wake playbook.",
+    "hibernate": "To start the members again, run the ``wake`` playbook.",
     "report": "Open the report in a browser.",
 }
 # After a success, the hint of the first of these warnings is the next step.
 URGENT_WARNINGS = ("brokers_several", "revisions_differ", "broker_outdated", "mqtt_published")
-UNDO_UPDATE_ADVICE = "If the update caused this, undo it with the rollback playbook."
-TEST_MESSAGES_ADVICE = "To test that MQTT messages flow, run the status playbook with pc_status_probe=true."
+UNDO_UPDATE_ADVICE = "If the update caused this, undo it with the ``rollback`` playbook."
+TEST_MESSAGES_ADVICE = (
+    "To test that MQTT messages flow, run the ``status`` playbook with ``pc_status_probe=true``."
+)
 CONVERT_BROKER_ADVICE = (
-    "The members are converted for this release. To convert the broker too, run the broker playbook at a time"
+    "The members are converted for this release. To convert the broker too, run the ``broker`` playbook at a time"
     " when all MQTT clients may be disconnected."
 )
 FLEET_ADVICE = (
@@ -62,9 +71,9 @@ FLEET_ADVICE = (
     " cluster in the worst state, run:"
 )
 AFTER_LOST_NAMESPACE_ADVICE = (
-    "If you have a managed broker, run the broker playbook, because the MQTT users and passwords are those of"
-    " the backup. If you used them, also run the schedule playbook, the monitoring playbook and, for"
-    " pc_protect, the deploy playbook."
+    "If you have a managed broker, run the ``broker`` playbook, because the MQTT users and passwords are those of"
+    " the backup. If you used them, also run the ``schedule`` playbook, the ``monitoring`` playbook and, for"
+    " pc_protect, the ``deploy`` playbook."
 )
 SELECT_CLUSTER_ADVICE = "First check that this run selected the right cluster; see the last warning above."
 KEEP_OUTSIDE_TEXT = (
@@ -250,37 +259,27 @@ def _format_warning_or_error(finding: str | Result, hint: str = "") -> str:
 
 def _describe_warnings(run: PlaybookRun, warnings: Sequence[str]) -> list[SummaryRow]:
     """Return a row for each warning. Those that a status screen or Ansible has shown are only counted."""
-    results = run.completed_results
-    on_screen = {
-        text
-        for result in results
-        if run.screen_shown and result.get("screen")
-        for text in _list_warnings({"concerns": result.get("concerns")})
-    }
-    printed = (
-        {
-            text
-            for result in results
-            if run.are_warnings_printed
-            for text in _list_warnings({"warnings": result.get("warnings")})
-        }
-        - on_screen
-        - {run.ambiguity}
-    )
-    codes = ", ".join(sorted({match[1] for text in printed if (match := WARNING_CODE.match(text))}))
-    references = {", after the table of members": on_screen, f" ({codes})" if codes else "": printed}
-    return [
-        *(
-            SummaryRow("Warning", f"See the {len(texts)} warning{'s' * (len(texts) > 1)} above{detail}.")
-            for detail, texts in references.items()
-            if texts
-        ),
-        *(
-            SummaryRow("Warning", text)
-            for text in warnings
-            if text not in {*on_screen, *printed, run.ambiguity}
-        ),
-    ]
+    on_screen: set[str] = set()
+    printed: set[str] = set()
+    for result in run.completed_results:
+        if run.screen_shown and result.get("screen"):
+            on_screen.update(_list_warnings({"concerns": result.get("concerns")}))
+        if run.are_warnings_printed:
+            printed.update(_list_warnings({"warnings": result.get("warnings")}))
+    printed -= {*on_screen, run.ambiguity}
+
+    texts = []
+    if on_screen:
+        texts.append(f"{_refer_to_warnings(on_screen)}, after the table of members.")
+    if printed:
+        codes = ", ".join(sorted({match[1] for text in printed if (match := WARNING_CODE.match(text))}))
+        texts.append(f"{_refer_to_warnings(printed)}{f' ({codes})' if codes else ''}.")
+    texts += [text for text in warnings if text not in {*on_screen, *printed, run.ambiguity}]
+    return [SummaryRow("Warning", text) for text in texts]
+
+
+def _refer_to_warnings(texts: set[str]) -> str:
+    return f"See the {len(texts)} warning{'s' * (len(texts) > 1)} above"
 
 
 def _list_warnings(result: Result) -> list[str]:
@@ -379,11 +378,10 @@ def _suggest_next_step_after_failure(run: PlaybookRun, failure: Result) -> tuple
     if reason in NO_CONNECTION or run.operation in ("", "fleet"):  # fleet has no single cluster to name
         return hint or "Correct the error and run the playbook again.", []
 
+    steps = _read_steps(failure)
     if _is_stopped_by_updated_member(run, failure):
-        hint = f"{hint} {UNDO_UPDATE_ADVICE}"
-    named = commands.build_commands_from_hint(
-        hint, failure.get("hint_literals") or (), run.target, run.operation
-    )
+        hint, steps = f"{hint} {strip_backticks(UNDO_UPDATE_ADVICE)}", steps + list_steps(UNDO_UPDATE_ADVICE)
+    named = commands.build_commands(steps, run.target, run.operation)
     is_bad_request = reason in BAD_REQUEST or str(failure.get("msg")).startswith("Invalid value ")
     if named or not reason or is_bad_request or run.operation == "evidence":
         return hint or "Correct the error and run the playbook again.", named
@@ -392,6 +390,10 @@ def _suggest_next_step_after_failure(run: PlaybookRun, failure: Result) -> tuple
     purpose = "To collect a support bundle:" if playbook == "evidence" else "To check the cluster:"
     command = commands.build_follow_up_command(run.target, playbook, {}, run.operation)
     return f"{end_sentence(hint)} {purpose}".strip(), [command]
+
+
+def _read_steps(result: Result) -> list[Step]:
+    return [Step(**step) for step in result.get("hint_steps") or ()]
 
 
 def _is_stopped_by_updated_member(run: PlaybookRun, failure: Result) -> bool:
@@ -430,17 +432,20 @@ def _suggest_next_step_after_success(
         advice = "To test the schedule, take the first backup now, and wait for its Job:"
         return advice, [result["first_backup"]]
 
+    hints = (reason.get("next") for reason in result.get("reasons") or ())
+    if result.get("healthy") is False and (hint := next(filter(None, hints), "")):
+        return hint, commands.build_commands(_read_steps(result), run.target, run.operation)
+
     advice = _choose_advice_after_success(run, result, warnings)
     if result.get("not_restored"):
         advice += f" {AFTER_LOST_NAMESPACE_ADVICE}"
-    return advice, commands.build_commands_from_hint(advice, (), run.target, run.operation)
+    return strip_backticks(advice), commands.build_commands(list_steps(advice), run.target, run.operation)
 
 
 def _choose_advice_after_success(run: PlaybookRun, result: Result, warnings: Sequence[str]) -> str:
     state = result.get("state")
     if result.get("healthy") is False:
-        steps = (reason.get("next") for reason in result.get("reasons") or ())
-        return next(filter(None, steps), "Run the evidence playbook to collect a support bundle.")
+        return "Run the ``evidence`` playbook to collect a support bundle."
     if state in NEXT_BY_STATE and run.operation != "history":
         return NEXT_BY_STATE[state]
     if backup_id := result.get("last_backup"):  # no command is offered, because it would select this cluster
@@ -451,7 +456,7 @@ def _choose_advice_after_success(run: PlaybookRun, result: Result, warnings: Seq
     if run.operation == "backup":
         return _suggest_step_after_backup(result)
     if run.operation == "destroy" and result.get("kept"):
-        return "To list the remaining volumes and backups, run the backup playbook with pc_list_kept=true."
+        return "To list the remaining volumes and backups, run the ``backup`` playbook with ``pc_list_kept=true``."
     if run.role in ROLES_BEFORE_MEMBERS:
         return "To create or update the members, run the role statefulset."
     if run.role == "statefulset" and "broker" in run.play_roles:
@@ -460,7 +465,7 @@ def _choose_advice_after_success(run: PlaybookRun, result: Result, warnings: Seq
         return broker_advice
     if run.operation in NEEDS_NO_CHECK:
         return "Review the warnings." if warnings else "No action is needed."
-    return NEXT_BY_OPERATION.get(run.operation, "To check the cluster, run the status playbook.")
+    return NEXT_BY_OPERATION.get(run.operation, "To check the cluster, run the ``status`` playbook.")
 
 
 def _suggest_step_for_fleet(run: PlaybookRun, result: Result) -> tuple[str, list[str]]:
@@ -483,17 +488,19 @@ def _suggest_step_after_backup(result: Result) -> str:
     if "plan" in result or "password_changed" in result:  # no backup was taken
         return "Review the warnings." if result.get("warnings") else "No action is needed."
     if result.get("level") == 0:
-        return "Run the backup playbook with pc_backup_verify=true to create a usable backup."
+        return "Run the ``backup`` playbook with ``pc_backup_verify=true`` to create a usable backup."
     backup_id = result.get("id") or "latest"
-    return f"To test that the backup can be restored, run the drill playbook with pc_backup_id={backup_id}."
+    return f"To test that the backup can be restored, run the ``drill`` playbook with ``pc_backup_id={backup_id}``."
 
 
 def _suggest_step_after_listing(result: Result) -> str:
     if not result["listed"]:
         return "No action is needed."
-    reuse = " To make the members use kept volumes again, run the recover playbook with pc_volumes=NAMES."
+    reuse = (
+        " To make the members use kept volumes again, run the ``recover`` playbook with ``pc_volumes=NAMES``."
+    )
     return (
-        "To delete any of these, run the backup playbook with pc_list_kept=false and pc_delete_kept=NAMES."
+        "To delete any of these, run the ``backup`` playbook with ``pc_list_kept=false`` and ``pc_delete_kept=NAMES``."
         f"{reuse if result.get('kept_volumes') else ''} Separate the names with commas."
     )
 
@@ -503,12 +510,12 @@ def _suggest_step_for_brokers(run: PlaybookRun, result: Result, warnings: Sequen
     if run.operation == "restore" and result.get("changed") and not result.get("managed_broker"):
         return (
             "Restart every broker, because brokers still cache data from before the restore. Then run the"
-            " status playbook."
+            " ``status`` playbook."
         )
     for code in URGENT_WARNINGS:
         is_relevant = code != "revisions_differ" or run.operation in RELEASE_OPERATIONS
         if is_relevant and any(text.startswith(code) for text in warnings):
-            return get_rule(code).hint.replace("``", "")
+            return get_rule(code).hint
     if result.get("connection"):
         return TEST_MESSAGES_ADVICE
     applied = next((each for each in run.results if each and each.get("broker")), {})
@@ -521,5 +528,5 @@ def _suggest_broker_after_deploy(applied: Result) -> str:
         return CONVERT_BROKER_ADVICE if applied.get("conversion_steps") else TEST_MESSAGES_ADVICE
     # Only the profile whose members have a storage engine can have a managed broker.
     if applied.get("broker", {}).get("ports", {}).get("engine"):
-        return "To serve MQTT clients, run the broker playbook, unless you have your own broker."
+        return "To serve MQTT clients, run the ``broker`` playbook, unless you have your own broker."
     return ""

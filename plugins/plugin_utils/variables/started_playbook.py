@@ -8,9 +8,9 @@ import pathlib
 import typing as t
 from collections.abc import Sequence
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import PLAYBOOKS
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.commands import (
     COLLECTION,
-    PLAYBOOKS,
 )
 
 COMPANION_FILES = ("tasks/first.yml", "vars/names.yml")

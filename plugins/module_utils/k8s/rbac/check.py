@@ -117,7 +117,7 @@ def _build_hint(
     if (highest := max((role, *(need.role for need in possible)), key=ROLES.index)) != role:
         sentences.append(f"If the playbook needs more, docs/permissions/{highest}.yml grants that.")
     if role == BACKUP:
-        sentences.append("For a scheduled Job, run the schedule playbook again.")
+        sentences.append("For a scheduled Job, run the ``schedule`` playbook again.")
     return " ".join(
         [*sentences, *dict.fromkeys(filter(None, (need.alternative for need in missing.values())))]
     )

@@ -4,14 +4,12 @@
 
 from __future__ import annotations
 
-import pathlib
 import re
 import shlex
 import subprocess
 
 from tests.integration.support.cluster import Cluster, Object, PlaybookResult
 
-PLAYBOOKS = {path.stem for path in (pathlib.Path(__file__).parents[4] / "playbooks").glob("*.yml")}
 OFFERED_COMMAND = re.compile(r"^ +(ansible-playbook \S+\.(\w+) .*)$", re.MULTILINE)
 SETTING = re.compile(r"\b(pc_\w+)=([^\s`);,]*[^\s`);,.:])")
 
@@ -24,12 +22,12 @@ def follow_hint(
     :param playbook: the playbook to run if the hint does not name one.
     """
     hint = failure["hint"]
-    quoted = [literal for literal in failure.get("hint_literals", ()) if literal in hint]
-    commands = [text for text in quoted if text.startswith("kubectl ")]
+    steps = failure.get("hint_steps", ())
+    commands = [step["kubectl"] for step in steps if step["kubectl"]]
     for command in commands:
         subprocess.run(["/bin/sh", "-c", command], check=True, capture_output=True, timeout=60)
 
-    named_playbook = next((text for text in quoted if text in PLAYBOOKS), "")
+    named_playbook = next((step["playbook"] for step in steps if step["playbook"]), "")
     settings = dict(SETTING.findall(hint))
     assert commands or named_playbook or settings, f"the hint has no command, playbook or variable: {hint}"
     return cluster.play(named_playbook or playbook, *flags, **{**variables, **settings})

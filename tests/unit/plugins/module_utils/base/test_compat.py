@@ -16,11 +16,11 @@ from collections.abc import Callable
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base import compat
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import MissingLibrary
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import (
+    LITERAL,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import custom_checks
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import connections, transport
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
-    list_backticked_texts,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.evidence import oc
 
 from tests.support.messages import mentions
@@ -77,7 +77,7 @@ def test_a_missing_library_is_reported_with_its_install_command(
     hide_module(name, monkeypatch)
     with pytest.raises(MissingLibrary) as caught:
         call()
-    assert list_backticked_texts(caught.value.hint)[0] == command.replace("PYTHON", sys.executable)
+    assert LITERAL.findall(caught.value.hint)[0] == command.replace("PYTHON", sys.executable)
 
 
 def test_error_for_missing_urllib3_suggests_installing_the_kubernetes_package(
@@ -97,7 +97,7 @@ def test_missing_kubernetes_core_is_reported_with_its_install_command(
     hide_module("ansible_collections.kubernetes", monkeypatch)
     with pytest.raises(MissingLibrary) as caught:
         connections.open_connection(SERVER)
-    assert list_backticked_texts(caught.value.hint) == ["ansible-galaxy collection install kubernetes.core"]
+    assert LITERAL.findall(caught.value.hint) == ["ansible-galaxy collection install kubernetes.core"]
 
 
 def test_missing_openshift_client_is_reported_with_its_package_name(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -127,7 +127,7 @@ def test_missing_library_hint_suggests_a_venv_if_python_is_externally_managed(
     monkeypatch.setattr(sys, "prefix", sys.base_prefix)
     hint = compat.build_missing_library_error("no", ImportError("x", name="kubernetes")).hint
     assert (
-        list_backticked_texts(hint)[0].startswith(f"{sys.executable} -m venv ")
+        LITERAL.findall(hint)[0].startswith(f"{sys.executable} -m venv ")
         and "ansible_python_interpreter=" in hint
     )
 
@@ -137,9 +137,8 @@ def test_missing_library_hint_suggests_ensurepip_first_if_python_has_no_pip(
 ) -> None:
     monkeypatch.setattr(importlib.util, "find_spec", lambda _name: None)
     hint = compat.build_missing_library_error("no", ImportError("x", name="kubernetes")).hint
-    assert (
-        f"{sys.executable} -m ensurepip && {sys.executable} -m pip install kubernetes"
-        in list_backticked_texts(hint)
+    assert f"{sys.executable} -m ensurepip && {sys.executable} -m pip install kubernetes" in LITERAL.findall(
+        hint
     )
 
 
@@ -148,4 +147,4 @@ def test_missing_library_hint_quotes_a_python_path_that_contains_a_space(
 ) -> None:
     monkeypatch.setattr(sys, "executable", "/opt/my python/bin/python3")
     hint = compat.build_missing_library_error("no", ImportError("x", name="kubernetes")).hint
-    assert list_backticked_texts(hint)[0].startswith("'/opt/my python/bin/python3' -m pip")
+    assert LITERAL.findall(hint)[0].startswith("'/opt/my python/bin/python3' -m pip")

@@ -7,6 +7,10 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import (
+    LITERAL,
+    list_steps,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import advice, report
@@ -16,9 +20,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Health, Reason
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.volumes import pvc_findings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.steps import StepState
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
-    list_backticked_texts,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import PvcBinding
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.journal import (
     JOURNAL_KEY,
@@ -75,8 +76,7 @@ def test_blocking_operation_comes_first_and_no_other_hint_advises_a_playbook(blo
     hints = {each.format_hint() for each in (*health.reasons[1:], *health.concerns)}
     assert len(hints) > 1, "advice that needs no playbook stays"
     for hint in hints:
-        literals = list_backticked_texts(hint)
-        offered = commands.build_commands_from_hint(hint, literals, commands.ClusterArguments({}), "status")
+        offered = commands.build_commands(list_steps(hint), commands.ClusterArguments({}), "status")
         assert all(command.startswith("kubectl") for command in offered), hint
 
 
@@ -104,7 +104,7 @@ def test_hint_for_an_unfinished_restore_does_not_continue_a_restore_that_is_bein
     back, setting
 ) -> None:
     journal = {"data": {JOURNAL_KEY: f'{{"backup": "b1", "ended": "", "back": {back}}}'}}
-    assert list_backticked_texts(format_unfinished_restore_hint(journal))[1] == setting
+    assert LITERAL.findall(format_unfinished_restore_hint(journal))[1] == setting
 
 
 def test_members_that_run_during_hibernation_are_reported_as_started_by_another_tool() -> None:

@@ -96,7 +96,7 @@ def test_kubectl_commands_in_a_result_get_the_connection_flags(
     assert (
         result["hint"] == expected and expected in result["msg"] and result["kept"] == [{"remove": expected}]
     )
-    assert result["hint_literals"] == [expected]
+    assert result["hint_steps"] == [{"playbook": "", "settings": {}, "kubectl": expected}]
 
 
 @pytest.mark.parametrize("kind", [errors.Conflict, errors.InvalidObject, errors.TimedOut, errors.Unreachable])

@@ -10,6 +10,10 @@ import pathlib
 import shlex
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import (
+    PLAYBOOKS,
+    list_steps,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import kubectl_commands
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import commands, run_arguments
 
@@ -34,18 +38,13 @@ def test_backticks_inside_a_path_are_not_taken_for_markup():
 
 
 def derive_commands(hint, target=TARGET, current="upgrade"):
-    built = commands.build_commands_from_hint(
-        kubectl_commands.strip_backticks(hint),
-        kubectl_commands.list_backticked_texts(hint),
-        target,
-        current,
-    )
+    built = commands.build_commands(list_steps(hint), target, current)
     return [command.removeprefix("ansible-playbook robustmq.placement_center.") for command in built]
 
 
 def test_playbook_names_allowed_in_suggested_commands_match_the_playbooks_folder():
     folder = pathlib.Path(__file__).parents[5] / "playbooks"
-    assert set(commands.PLAYBOOKS) == {path.stem for path in folder.glob("*.yml")}
+    assert set(PLAYBOOKS) == {path.stem for path in folder.glob("*.yml")}
 
 
 @pytest.mark.parametrize(
@@ -75,6 +74,8 @@ def test_playbook_names_allowed_in_suggested_commands_match_the_playbooks_folder
         ("Run ``kubectl scale statefulset pc -n ns``.", ["kubectl scale statefulset pc -n ns"]),
         ("Check the status of the backup, or set the ``restart`` option.", []),
         ("Set ``pc_context=other``.", []),
+        ("The pod logged: run the destroy playbook with pc_purge=true.", []),
+        ("Stop one broker. Then run the ``broker`` playbook.", ["broker -e @vars.yml -e pc_namespace=ns"]),
         ("Set ``pc_node={{lookup('pipe','id')}}`` or ``pc_node=a$(id)``.", []),
         ("Run ``kubectl delete secret a; id``.", []),
     ],
@@ -85,14 +86,7 @@ def test_error_hint_is_turned_into_the_playbook_and_kubectl_commands_it_names_un
 
 @pytest.mark.parametrize("setting, count", [("pc_gather=true", 0), ("pc_min_free_percent=0", 1)])
 def test_rerun_of_status_is_suggested_only_if_the_hint_sets_a_variable_that_status_reads(setting, count):
-    assert (
-        len(
-            commands.build_commands_from_hint(
-                f"Set {setting}.", [setting], commands.ClusterArguments({}), "status"
-            )
-        )
-        == count
-    )
+    assert len(derive_commands(f"Set ``{setting}``.", commands.ClusterArguments({}), "status")) == count
 
 
 def test_suggested_rerun_command_has_only_the_new_value_of_a_changed_variable():

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import list_steps
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import (
     commands,
     result_file,
@@ -161,15 +162,16 @@ def test_summary_names_the_raft_groups_whose_loss_is_unknown():
         ("upgrade", "timeout", "", ["status"]),
         ("status", "timeout", "Wait.", ["evidence"]),
         ("evidence", "timeout", "", []),
-        ("upgrade", "timeout", "Run the rollback playbook.", ["rollback"]),
+        ("upgrade", "timeout", "Run the ``rollback`` playbook.", ["rollback"]),
         ("upgrade", "bad_input", "Correct it.", []),
-        ("upgrade", "unreachable", "Run the status playbook.", []),
+        ("upgrade", "unreachable", "Run the ``status`` playbook.", []),
     ],
 )
 def test_summary_of_a_failed_run_suggests_the_next_playbook_by_reason_code_and_hint_or_suggests_none(
     operation, reason, hint, expected
 ):
     failure = {"failed": True, "reason": reason, "msg": f"Broken. {hint}", "hint": hint}
+    failure["hint_steps"] = [step._asdict() for step in list_steps(hint)]
     rows = summarize(operation, {"summary": "fine"}, failure, {"skipped": True})
     assert list_playbooks(rows) == expected
     assert list_row_texts(rows, "Error") == ["Broken."] and reason in list_row_texts(rows, "Result")[0]

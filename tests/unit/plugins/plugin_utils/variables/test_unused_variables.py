@@ -10,7 +10,7 @@ import typing as t
 
 import pytest
 import yaml
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.commands import PLAYBOOKS
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import PLAYBOOKS
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import unused_variables
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables.started_playbook import (
     find_started_playbook,
