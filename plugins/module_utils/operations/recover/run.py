@@ -75,6 +75,7 @@ RESTORE_LINE = (
     "a copy of a surviving volume will be tested in an isolated test cluster, then restored to every"
     " member; the old volumes will be retained"
 )
+INSTEAD = "instead"  # in the result of an empty plan: the operation that must run in its place
 RESULT_DEFAULTS: Object = {"then": [], "id": "", "entries": [], "size": ""}
 
 
@@ -183,23 +184,27 @@ def _recover_members(ctx: ModuleContext, options: RecoverOptions, may_copy: bool
 
     :param may_copy: whether volume copies may be created and inspected, even if this run only plans.
     """
-    recovery = Recovery(ctx, options)
-    result = run_operation(recovery)
-    if recovery.needs_survivor_backup:
-        return run_operation(SurvivorBackup(recovery, may_copy))
-    if recovery.volume_record:
-        return run_operation(recovery.volume_record)
-    if ctx.check_mode or result.get("then"):
-        return result
-    with report_changed_on_error(changed=result["changed"]):
-        follow_up_result = (
-            recovery.replace_lost_members()
-            if recovery.damage.has_surviving_majority
-            else _recover_members(ctx, options, may_copy)
-        )
-    concerns = [*result["concerns"], *follow_up_result.get("concerns", ())]
-    changed = result["changed"] or bool(follow_up_result)
-    return {**result, **follow_up_result, "concerns": concerns, "changed": changed}
+    result: Object = {}
+    while True:
+        recovery = Recovery(ctx, options, may_copy)
+        with report_changed_on_error(changed=bool(result)):
+            stage = run_operation(recovery)
+            if other_operation := stage.get(INSTEAD):
+                return _add_stage(result, run_operation(other_operation))
+        result = _add_stage(result, stage)
+        if ctx.check_mode or result.get("then"):
+            return result
+        if recovery.damage.has_surviving_majority:
+            with report_changed_on_error(changed=result["changed"]):
+                return _add_stage(result, recovery.replace_lost_members())
+        # The survivors run again, so the next round can copy their volumes.
+
+
+def _add_stage(result: Object, stage: Object) -> Object:
+    """Return the result with the values of a later stage, which is empty if it had nothing to do."""
+    if not (result and stage):
+        return result or stage
+    return {**result, **stage, "concerns": [*result["concerns"], *stage.get("concerns", ())], "changed": True}
 
 
 def _repair_addresses(ctx: ModuleContext, options: RecoverOptions) -> list[str]:
@@ -295,13 +300,10 @@ class Recovery(StepwiseOperation):
     name = "recover"
     damage: VolumeLossAssessment
     message_loss_lines: Sequence[str] = ()
-    # An empty plan may name the operation that must run instead.
-    volume_record: VolumeRecord | None = None
-    needs_survivor_backup = False
 
-    def __init__(self, ctx: ModuleContext, options: RecoverOptions) -> None:
+    def __init__(self, ctx: ModuleContext, options: RecoverOptions, may_copy: bool = False) -> None:
         super().__init__(ctx)
-        self.recover_options = options
+        self.recover_options, self._may_copy = options, may_copy
 
     def plan(self) -> Plan:
         """Assess the damage, and plan the steps that let the surviving members serve again."""
@@ -319,13 +321,13 @@ class Recovery(StepwiseOperation):
             state, ordinals, options.lost_ordinals
         )
         is_restored = unrecorded_volumes.were_volumes_restored(state, intact_ordinals, options.volumes)
-        if is_restored and self._can_record_volumes(intact_ordinals, is_vouched_for=True):
-            return Plan(False, {})
+        if is_restored and (plan := self._plan_volume_record(intact_ordinals, is_vouched_for=True)):
+            return plan
         raise_first(self._check_volumes_are_really_lost(state, intact_ordinals))
         raise_first([reason.to_error() for reason in self.check_preconditions(state)])
         are_all_intact = intact_ordinals and damage.lost_members.keys() == set(intact_ordinals)
-        if are_all_intact and self._can_record_volumes(intact_ordinals):
-            return Plan(False, {})
+        if are_all_intact and (plan := self._plan_volume_record(intact_ordinals)):
+            return plan
         if (
             not damage.lost_members
             and not damage.released_volumes
@@ -339,19 +341,17 @@ class Recovery(StepwiseOperation):
                 state, damage.lost_members, shards_can_fail_over=True
             )
         elif not self.describe_plan(state):
-            self.needs_survivor_backup = True
-            return Plan(False, {})
+            return Plan(False, {INSTEAD: SurvivorBackup(self, self._may_copy)})
         return self.plan_steps(state)
 
     def describe_idle(self, state: StepState) -> str:
         """Return the summary for a cluster that needs no recovery."""
         return "Every member has its volume and is serving."
 
-    def _can_record_volumes(self, ordinals: list[int], is_vouched_for: bool = False) -> bool:
-        """Return whether these members may keep their new volumes, and set ``volume_record`` if so."""
+    def _plan_volume_record(self, ordinals: list[int], is_vouched_for: bool = False) -> Plan | None:
+        """Return the plan that lets these members keep their new volumes; None if they may not."""
         record = VolumeRecord(self, ordinals, is_vouched_for)
-        self.volume_record = record if record.write(dry_run=True).changed else None
-        return self.volume_record is not None
+        return Plan(False, {INSTEAD: record}) if record.write(dry_run=True).changed else None
 
     def _check_volumes_are_really_lost(self, state: StepState, intact_ordinals: list[int]) -> list[Refused]:
         """Return an error if there is another explanation for the members that seem to have lost volumes."""
