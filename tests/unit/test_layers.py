@@ -201,6 +201,7 @@ IO_FILES = {
     "migrate.conversion",
     "migrate.layout_1",
     "operations.backup.act",
+    "operations.backup.attempts",
     "operations.backup.all_volumes",
     "operations.backup.broker_certificate",
     "operations.backup.broker_volume",

@@ -15,7 +15,6 @@ from ...base.aliases import Object
 from ...base.errors import PcError, Refused, end_sentence, raise_first
 from ...base.reasons import get_rule
 from ...cluster.model import Member
-from ...copies.verification import retry_after_disk_sync
 from ...engine.context import ModuleContext
 from ...engine.locking.lock import block_evictions, raise_if_restore_unfinished
 from ...engine.messages.message_watch import warn_before_stopping
@@ -27,11 +26,11 @@ from ...k8s.rbac.check import find_missing_permissions
 from ...records.signed_manifest import SigningKeys
 from ...server.shards import has_message_storage
 from .act import (
-    back_up_and_apply_retention,
     build_backup_run,
     build_check_mode_result,
     describe_stored_backup,
 )
+from .attempts import Attempts
 from .kept_run import list_or_delete_kept_storage
 from .options import (
     WITHOUT_SNAPSHOTS_TEXT,
@@ -41,10 +40,6 @@ from .options import (
 from .password_run import PasswordRotation
 from .steps import BackupRun
 
-LASTING_DAMAGE_HINT = (
-    "Set ``pc_backup_repository`` to a new folder or bucket, and run the playbook again. Keep the damaged"
-    " repository, whose other backups may be intact, and find out what damages its storage."
-)
 # Creates or previews a backup whose preconditions have passed.
 Step: t.TypeAlias = Callable[[BackupRun, Member | None], Object]
 
@@ -149,44 +144,7 @@ class Backup(Operation):
         return {"changed": True, "state": "planned", **self._describe(backup_run, member), **preview}
 
     def _back_up(self, backup_run: BackupRun, member: Member | None) -> Object:
-        """Create the backup. If it depends on damaged data, repair the storage and start again."""
-        try:
-            return self._back_up_and_sync_if_needed(backup_run, member)
-        except Refused as error:
-            if error.reason != "data_damaged":
-                raise
-            damage = end_sentence(str(error))
-        self.ctx.log(f"repairing the repository, and then repeating the backup: {damage}")
-        try:
-            backup_run.method.repair_storage(backup_run.runner, backup_run.ref)
-        except PcError as error:
-            if get_rule(error.reason).control_lost:
-                raise
-            text = f"The repository is damaged: {damage} Its repair failed: {error}"
-            raise Refused("data_damaged", text, LASTING_DAMAGE_HINT, {"changed": True}) from error
-        options = replace(backup_run.options, repaired_damage=damage)
-        second_run = build_backup_run(self.ctx, options, self._store, backup_run.signing_keys)
-        try:
-            return self._back_up_and_sync_if_needed(second_run, self._check_preconditions(second_run))
-        except Refused as error:
-            if error.reason == "data_damaged":
-                error.hint = LASTING_DAMAGE_HINT
-            error.partial_result["changed"] = True
-            raise
-
-    def _back_up_and_sync_if_needed(self, first_run: BackupRun, first_member: Member | None) -> Object:
-        ctx, options = self.ctx, first_run.options
-
-        def attempt(disk_sync_seconds: int) -> Object:
-            backup_run, member = first_run, first_member
-            if disk_sync_seconds:
-                backup_run = build_backup_run(
-                    ctx, options, self._store, first_run.signing_keys, disk_sync_seconds
-                )
-                member = self._check_preconditions(backup_run)
-            return back_up_and_apply_retention(ctx, backup_run, self._describe(backup_run, member))
-
-        return retry_after_disk_sync(attempt, options.max_unsynced_seconds(ctx.profile), ctx.log)
+        return Attempts(self.ctx, self._check_preconditions, self._describe).back_up(backup_run, member)
 
     def _describe(self, backup_run: BackupRun, member: Member | None) -> Object:
         return {
