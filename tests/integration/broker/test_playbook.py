@@ -81,6 +81,16 @@ def test_broker_playbook_is_idempotent_rejects_bad_input_and_accepts_special_pas
         broker.assert_delivers(topic)
 
 
+def test_second_run_with_labels_and_annotations_changes_nothing(members):
+    variables = {"pc_labels": {"team": "plant"}, "pc_annotations": {"example.com/owner": "plant"}}
+    for playbook in ("deploy", "broker"):
+        members.play_successfully(playbook, **variables)
+    assert members.get("service", "broker-member-101")["metadata"]["labels"]["team"] == "plant"
+    for playbook in ("broker", "deploy"):
+        run = members.play_successfully(playbook, **variables)
+        assert run.changed == 0, run.output
+
+
 def test_a_running_broker_gets_a_fixed_address_without_a_restart_and_keeps_it_in_a_new_pod(members):
     def list_addresses():
         selector = "--selector=kubernetes.io/service-name=broker-headless"
