@@ -3,7 +3,7 @@
 namespace: robustmq
 name: placement_center
 # The only definition of the version. Run `make reference` after you change it.
-version: 0.7.0
+version: 0.8.0
 readme: README.md
 authors:
   - The robustmq.placement_center developers

@@ -845,30 +845,30 @@ releases:
         across the broker's restarts.
       - broker - a full volume no longer acknowledges MQTT 3.1.1 messages that it
         drops. The broker stops while a reserve of up to 1.5 GiB is left, ``status``
-        reports ``volume_full``, and the broker starts by itself when the volume
-        has free space.
-      - broker - only the broker sends last wills. Subscribers get fewer copies,
-        and a will no longer freezes a member while the will's topic is created.
-      - broker - a restarted member no longer repeats delayed last wills, and no longer
-        freezes if the broker restarts at the same time.
+        reports ``volume_full``, and the broker starts by itself when the volume has
+        free space.
       - broker - a new pod admits clients only when the members reach it, so a subscription
         that it acknowledges delivers.
       - broker - a power loss takes the acknowledged messages of the last 0.2 seconds,
         instead of 2 seconds.
+      - broker - a restarted member no longer repeats delayed last wills, and no longer
+        freezes if the broker restarts at the same time.
       - broker - a subscriber that crashes, loses its link, or disconnects while a
         member is down keeps its messages, including the one that was on its way.
         Messages that follow no longer delay other clients.
       - broker - a topic keeps its messages across restarts if it was created by a
         last will, by two simultaneous publishers, or while the broker was down. A
         topic without a shard is repaired within seconds.
+      - broker - only the broker sends last wills. Subscribers get fewer copies, and
+        a will no longer freezes a member while the will's topic is created.
       - broker - the summary reports a new superuser password and a restart.
-      - deploy - the summary no longer advises starting a managed broker that is running.
-      - deploy - verifies backups with ``pc_backup_signing_key_file`` if a new image
-        needs a recent backup.
       - deploy - no longer takes IBM's file storage as the default StorageClass, and
         no longer rejects a block volume because of its StorageClass's name.
       - deploy - rejects minikube's default StorageClass for a new cluster on several
         nodes, where a member that moves would not find its data.
+      - deploy - the summary no longer advises starting a managed broker that is running.
+      - deploy - verifies backups with ``pc_backup_signing_key_file`` if a new image
+        needs a recent backup.
       - deploy, backup - the hints for a folder that minikube's provisioner does not
         delete name the commands that remove it.
       - monitoring - ``PlacementCenterBackupFailed`` needs no scheduled ``status``,
@@ -883,14 +883,15 @@ releases:
         the restore undoes itself.
       - rollback - the summary says to undo the change in your variables too.
       - schedule - the status Job checks the broker's certificate and failed writes
-        without ``pc_status_probe``, so that their alerts can fire. For that, the Job
-        may forward the ports of the broker's pod, and read the broker's TLS Secret.
-      - status - a missing namespace is named, and the hint leads to the disaster runbook.
+        without ``pc_status_probe``, so that their alerts can fire. For that, the
+        Job may forward the ports of the broker's pod, and read the broker's TLS Secret.
+      - status - a missing namespace is named, and the hint leads to the disaster
+        runbook.
       - status - a new managed broker no longer reports ``broker_writes_failed`` for
         its own statistics.
       - status - fails with ``clients_not_measured``, instead of warning, if ``pc_status_probe=true``
-        can send no test message. On the profiles ``contract`` and ``v0_1``, which ignored
-        that variable, it warns with the same code.
+        can send no test message. On the profiles ``contract`` and ``v0_1``, which
+        ignored that variable, it warns with the same code.
       - status - reports an unfinished restore first, also while the members are healthy,
         and advises no playbook that an unfinished restore or backup blocks.
       - storage, config - the summary no longer advises connecting brokers before
@@ -957,134 +958,132 @@ releases:
         Service was deleted.
       - status, monitoring - the warning ``duty_failed`` and the alert ``PlacementCenterDutyFailed``
         name a duty of the agent that has failed or hangs.
-      release_summary: |
-        The defaults now protect your data: volumes outlive their PVCs, ``deploy`` tests the NetworkPolicy, and an exposed broker has only TLS. An *agent*
-        in each RobustMQ 0.4 pod keeps the messages of crashed subscribers, and stops the broker before its volume is full. Nightly backups need no image of
-        your own.
-
-        **Upgrade from 0.6.0**
-
-        On RobustMQ 0.4, the members restart one at a time, and the broker restarts once. ``cluster.yml`` stands for your cluster's variables. It must have
-        all of them, because ``deploy`` resets a setting that you omit.
-
-        1. Let running operations finish, above all a restore. Run ``wake`` if the cluster is hibernated, ``fence`` with ``pc_fence=false`` if a member is
-           fenced, and ``pause`` with ``pc_paused=false`` if updates are paused.
-
-        2. Install this release on every Ansible controller, because 0.6.0 cannot read the new backups. In place of the archive, you can give the path of a
-           clone. Every playbook now needs the Python package ``kubernetes`` and the collection ``kubernetes.core``, which ``ansible-galaxy`` downloads if
-           it is missing::
-
-               pip install kubernetes
-               ansible-galaxy collection install --force robustmq-placement_center-0.7.0.tar.gz
-               tar -xzf robustmq-placement_center-0.7.0.tar.gz docs
-
-           For AWX, rebuild the execution environment, and import the new ``docs/awx/assets.yml`` with your settings and the new ``image`` and ``revision``.
-
-        3. Unless your accounts are cluster administrators, apply one file of ``docs/permissions`` for each account, and bind its roles as the file's
-           comment says. Choose the first line that fits the account's earlier files. Each new file includes ``api-server.yml``:
-
-           - ``admin.yml`` replaces ``drain.yml``, ``drill-anywhere.yml``, ``node-statistics.yml``, ``protect.yml``, ``restore-lost.yml`` and
-             ``schedule.yml``. It makes the account a cluster administrator in effect, so delete the groups of rules that the account does not need.
-           - ``operator.yml`` replaces ``deploy.yml``, ``upgrade.yml``, ``broker.yml``, and every other file of roles that this list does not name.
-           - ``backup.yml`` replaces ``backup.yml`` and ``drill.yml``. Put your object names into the file again, including that of the broker's TLS Secret.
-           - ``observer.yml`` replaces ``observe.yml``, ``backup-status.yml``, ``placement.yml``, ``port-forward.yml`` and ``report.yml``.
-
-           Then delete the earlier files' roles and their bindings, including ``placement-center-api-server`` in the namespace ``default``. Keep
-           ``placement-center-backup`` if you have applied the new ``backup.yml``. The admission policy of ``fence.yml`` and the roles of the scheduled Jobs
-           stay.
-
-        4. Prepare the Kubernetes cluster:
-
-           - Turn on your network plugin's enforcement of NetworkPolicies, and exclude the members and the broker from any policy that admits all pods. To
-             accept an open network instead, set ``pc_network_policy: false``.
-           - On RobustMQ 0.4, the agent needs the image ``docker.io/library/python:3.15.1-slim-trixie``. If the nodes cannot pull it, copy it to your
-             registry and set ``pc_agent_image``. The nodes must not mount emptyDir volumes with ``noexec``.
-           - A ResourceQuota must allow one more small pod, two more NetworkPolicies and, for the broker, two more Services. With ``schedule``, it must also
-             allow six more ConfigMaps.
-
-        5. Edit ``cluster.yml``:
-
-           - Remove ``pc_pause_writes``. In your own plays, remove the roles' ``*_pause_writes`` and the module option ``pause_writes``.
-           - If you exclude the members' ports from a service mesh, add the agent's port 1229.
-           - A NodePort or LoadBalancer Service loses its listeners without TLS. If devices need plaintext, or your load balancer terminates TLS, list every
-             listener that you use: ``pc_broker_expose: {listeners: {mqtt: {}, mqtts: {}}}``. ``broker`` then warns with ``plaintext_exposed``. If only pods
-             need plaintext, write ``mqtt: {internal: true}``.
-           - The broker's Kafka and NATS ports get a login. To use them without one, set ``kafka_runtime.sasl.enabled`` or ``nats_runtime.auth_required`` to
-             false in ``pc_broker_config``.
-           - Volumes get the reclaim policy ``Retain``. To keep their policy, set ``pc_storage_reclaim_policy: Delete``.
-           - Every backup gets the broker's certificate and key, and a restic backup also the administrator credentials. To keep them out, set
-             ``pc_backup_include_secrets: false``.
-           - ``pc_backup_repository`` now selects restic. To keep taking snapshots, set ``pc_backup_method: snapshot``. Otherwise delete the earlier
-             snapshots with ``pc_delete_kept`` when you no longer need them, because retention does not.
-           - Without a retention rule, new scheduled backups expire, except the last 7 and one for each of the last 7 days and 4 weeks. To keep all of them,
-             as an append-only repository requires, set ``pc_keep_last: 0``.
-           - Remove ``pc_schedule_image``, so that the Jobs run in ``quay.io/operator-framework/ansible-operator:v1.42.3``. Keep your own image if the nodes
-             cannot pull that one, or if you use ``pc_status_probe`` or ``pc_checks``.
-           - ``report`` checks the backups' signatures only if you set ``pc_backup_signing_key_file``.
-
-        6. Adapt your clients and scripts:
-
-           - Add ``--delete-emptydir-data`` to ``kubectl drain``, because the pods of RobustMQ 0.4 get an emptyDir volume.
-           - MQTT clients and connectors lose access to the broker's internal topics, including ``$SYS/events`` and ``$SYS/brokers``. For the broker's
-             statistics, read the metrics of ``status`` instead. ``$share`` subscriptions keep working.
-           - Stop matching the reason codes ``member_held``, ``pause_exceeded`` and ``pause_required``, and the step ``pause`` of ``replace_member``.
-           - A task that calls ``pc_apply`` without ``stage`` cannot convert a RobustMQ 0.4 cluster. Use ``deploy`` for step 8.
-           - Roles read the ``pc_`` variables, including ``pc_kubeconfig`` and ``pc_context``, where the role's own variable and ``module_defaults`` set no
-             value. Set the role's own variables in a play that runs a role on another cluster or with other settings.
-           - A program that reads a backup's ``manifest.json`` must test for the keys ``others``, ``broker``, ``unlisted`` and ``difference`` instead of
-             comparing ``schema``, which is now always 6. An optional key that is empty, false or null is left out.
-
-        7. Check the cluster, and preview its conversion. The warnings ``layout_outdated`` and ``policy_untested`` are expected. The diff is
-           long, because it removes the pod scripts; the summary at its end has the plan. If the members run different images, set ``pc_image``, because the
-           conversion also finishes a canary update::
-
-               ansible-playbook robustmq.placement_center.status -e @cluster.yml
-               ansible-playbook robustmq.placement_center.deploy -e @cluster.yml --check --diff
-
-           If ``status`` warns with ``undersized``, put the memory limit or setting that it prints into ``cluster.yml``, and grow a small volume with
-           ``expand``. If the plan says that the MQTT user ``admin`` loses its publicly known password, first give the clients that use the password
-           ``robustmq`` their own users. The new password will be in the Secret ``NAME-mqtt``.
-
-        8. Convert the cluster. If the run is interrupted, repeat it. ``rollback`` returns the members to their earlier pod template::
-
-               ansible-playbook robustmq.placement_center.deploy -e @cluster.yml
-
-        9. If you use the managed broker, run ``broker`` at a time when **all clients may be disconnected**::
-
-               ansible-playbook robustmq.placement_center.broker -e @cluster.yml --check --diff
-               ansible-playbook robustmq.placement_center.broker -e @cluster.yml
-
-           If the Service ``broker`` loses a listener without TLS (step 5), the result depends on the Service's type:
-
-           - NodePort: the other node ports move to the Service ``broker-external`` and keep their numbers. Scripts must read them there.
-           - LoadBalancer: the Service keeps its address but loses port 1883, so point the pods that use that port at ``broker-internal``.
-
-        10. If you use ``schedule`` or ``monitoring``, run them again. The scheduled Jobs then run this release with its permissions, and you get the new
-            alerts. ``pc_schedules`` must be set, and list every schedule that you want to keep::
-
-                ansible-playbook robustmq.placement_center.schedule -e @cluster.yml
-                ansible-playbook robustmq.placement_center.monitoring -e @cluster.yml
-
-            Scheduling ``backup`` or ``drill`` now needs Kubernetes 1.30. On 1.29, first remove both from ``pc_schedules``, and use AWX or cron.
-            ``PlacementCenterMonitoringSilent`` now also fires if the metrics of ``status``, the kubelets or cAdvisor never arrive. Provide them, or silence
-            the alert by its label ``source``.
-
-        11. Take a backup, test it, and follow the remaining warnings of ``status``. Without ``admin.yml``, ``drill`` needs ``pc_drill_namespace``: an
-            empty namespace in which the account has the drill Role, as the comment in its file of step 3 says::
-
-                ansible-playbook robustmq.placement_center.backup -e @cluster.yml
-                ansible-playbook robustmq.placement_center.drill -e @cluster.yml
-                ansible-playbook robustmq.placement_center.status -e @cluster.yml
-
-        Earlier backups stay restorable. If such a restore recreates the StatefulSet, repeat steps 7 to 9.
-
-        **Upgrade from 0.5.0 or earlier**
-
-        You need not install the releases in between. Before step 7, read "Breaking Changes / Porting Guide" in ``CHANGELOG.rst`` for every release after
-        yours, and take those steps too.
-
-        For a RobustMQ 0.4 cluster from 0.3.0 or earlier, step 8 restarts the broker too. It also turns on the probes ``raft``, ``pc_log_hold``,
-        ``pc_messages_on_broker`` and ``pc_member_services``, unless ``cluster.yml`` sets ``pc_probes`` or those variables.
+      release_summary: "The defaults now protect your data: volumes outlive their
+        PVCs, ``deploy`` tests the NetworkPolicy, and an exposed broker has only TLS.
+        An *agent*\nin each RobustMQ 0.4 pod keeps the messages of crashed subscribers,
+        and stops the broker before its volume is full. Nightly backups need no image
+        of\nyour own.\n\n**Upgrade from 0.6.0**\n\nOn RobustMQ 0.4, the members restart
+        one at a time, and the broker restarts once. ``cluster.yml`` stands for your
+        cluster's variables. It must have\nall of them, because ``deploy`` resets
+        a setting that you omit.\n\n1. Let running operations finish, above all a
+        restore. Run ``wake`` if the cluster is hibernated, ``fence`` with ``pc_fence=false``
+        if a member is\n   fenced, and ``pause`` with ``pc_paused=false`` if updates
+        are paused.\n\n2. Install this release on every Ansible controller, because
+        0.6.0 cannot read the new backups. In place of the archive, you can give the
+        path of a\n   clone. Every playbook now needs the Python package ``kubernetes``
+        and the collection ``kubernetes.core``, which ``ansible-galaxy`` downloads
+        if\n   it is missing::\n\n       pip install kubernetes\n       ansible-galaxy
+        collection install --force robustmq-placement_center-0.7.0.tar.gz\n       tar
+        -xzf robustmq-placement_center-0.7.0.tar.gz docs\n\n   For AWX, rebuild the
+        execution environment, and import the new ``docs/awx/assets.yml`` with your
+        settings and the new ``image`` and ``revision``.\n\n3. Unless your accounts
+        are cluster administrators, apply one file of ``docs/permissions`` for each
+        account, and bind its roles as the file's\n   comment says. Choose the first
+        line that fits the account's earlier files. Each new file includes ``api-server.yml``:\n\n
+        \  - ``admin.yml`` replaces ``drain.yml``, ``drill-anywhere.yml``, ``node-statistics.yml``,
+        ``protect.yml``, ``restore-lost.yml`` and\n     ``schedule.yml``. It makes
+        the account a cluster administrator in effect, so delete the groups of rules
+        that the account does not need.\n   - ``operator.yml`` replaces ``deploy.yml``,
+        ``upgrade.yml``, ``broker.yml``, and every other file of roles that this list
+        does not name.\n   - ``backup.yml`` replaces ``backup.yml`` and ``drill.yml``.
+        Put your object names into the file again, including that of the broker's
+        TLS Secret.\n   - ``observer.yml`` replaces ``observe.yml``, ``backup-status.yml``,
+        ``placement.yml``, ``port-forward.yml`` and ``report.yml``.\n\n   Then delete
+        the earlier files' roles and their bindings, including ``placement-center-api-server``
+        in the namespace ``default``. Keep\n   ``placement-center-backup`` if you
+        have applied the new ``backup.yml``. The admission policy of ``fence.yml``
+        and the roles of the scheduled Jobs\n   stay.\n\n4. Prepare the Kubernetes
+        cluster:\n\n   - Turn on your network plugin's enforcement of NetworkPolicies,
+        and exclude the members and the broker from any policy that admits all pods.
+        To\n     accept an open network instead, set ``pc_network_policy: false``.\n
+        \  - On RobustMQ 0.4, the agent needs the image ``docker.io/library/python:3.15.1-slim-trixie``.
+        If the nodes cannot pull it, copy it to your\n     registry and set ``pc_agent_image``.
+        The nodes must not mount emptyDir volumes with ``noexec``.\n   - A ResourceQuota
+        must allow one more small pod, two more NetworkPolicies and, for the broker,
+        two more Services. With ``schedule``, it must also\n     allow six more ConfigMaps.\n\n5.
+        Edit ``cluster.yml``:\n\n   - Remove ``pc_pause_writes``. In your own plays,
+        remove the roles' ``*_pause_writes`` and the module option ``pause_writes``.\n
+        \  - If you exclude the members' ports from a service mesh, add the agent's
+        port 1229.\n   - A NodePort or LoadBalancer Service loses its listeners without
+        TLS. If devices need plaintext, or your load balancer terminates TLS, list
+        every\n     listener that you use: ``pc_broker_expose: {listeners: {mqtt:
+        {}, mqtts: {}}}``. ``broker`` then warns with ``plaintext_exposed``. If only
+        pods\n     need plaintext, write ``mqtt: {internal: true}``.\n   - The broker's
+        Kafka and NATS ports get a login. To use them without one, set ``kafka_runtime.sasl.enabled``
+        or ``nats_runtime.auth_required`` to\n     false in ``pc_broker_config``.\n
+        \  - Volumes get the reclaim policy ``Retain``. To keep their policy, set
+        ``pc_storage_reclaim_policy: Delete``.\n   - Every backup gets the broker's
+        certificate and key, and a restic backup also the administrator credentials.
+        To keep them out, set\n     ``pc_backup_include_secrets: false``.\n   - ``pc_backup_repository``
+        now selects restic. To keep taking snapshots, set ``pc_backup_method: snapshot``.
+        Otherwise delete the earlier\n     snapshots with ``pc_delete_kept`` when
+        you no longer need them, because retention does not.\n   - Without a retention
+        rule, new scheduled backups expire, except the last 7 and one for each of
+        the last 7 days and 4 weeks. To keep all of them,\n     as an append-only
+        repository requires, set ``pc_keep_last: 0``.\n   - Remove ``pc_schedule_image``,
+        so that the Jobs run in ``quay.io/operator-framework/ansible-operator:v1.42.3``.
+        Keep your own image if the nodes\n     cannot pull that one, or if you use
+        ``pc_status_probe`` or ``pc_checks``.\n   - ``report`` checks the backups'
+        signatures only if you set ``pc_backup_signing_key_file``.\n\n6. Adapt your
+        clients and scripts:\n\n   - Add ``--delete-emptydir-data`` to ``kubectl drain``,
+        because the pods of RobustMQ 0.4 get an emptyDir volume.\n   - MQTT clients
+        and connectors lose access to the broker's internal topics, including ``$SYS/events``
+        and ``$SYS/brokers``. For the broker's\n     statistics, read the metrics
+        of ``status`` instead. ``$share`` subscriptions keep working.\n   - Stop matching
+        the reason codes ``member_held``, ``pause_exceeded`` and ``pause_required``,
+        and the step ``pause`` of ``replace_member``.\n   - A task that calls ``pc_apply``
+        without ``stage`` cannot convert a RobustMQ 0.4 cluster. Use ``deploy`` for
+        step 8.\n   - Roles read the ``pc_`` variables, including ``pc_kubeconfig``
+        and ``pc_context``, where the role's own variable and ``module_defaults``
+        set no\n     value. Set the role's own variables in a play that runs a role
+        on another cluster or with other settings.\n   - A program that reads a backup's
+        ``manifest.json`` must test for the keys ``others``, ``broker``, ``unlisted``
+        and ``difference`` instead of\n     comparing ``schema``, which is now always
+        6. An optional key that is empty, false or null is left out.\n\n7. Check the
+        cluster, and preview its conversion. The warnings ``layout_outdated`` and
+        ``policy_untested`` are expected. The diff is\n   long, because it removes
+        the pod scripts; the summary at its end has the plan. If the members run different
+        images, set ``pc_image``, because the\n   conversion also finishes a canary
+        update::\n\n       ansible-playbook robustmq.placement_center.status -e @cluster.yml\n
+        \      ansible-playbook robustmq.placement_center.deploy -e @cluster.yml --check
+        --diff\n\n   If ``status`` warns with ``undersized``, put the memory limit
+        or setting that it prints into ``cluster.yml``, and grow a small volume with\n
+        \  ``expand``. If the plan says that the MQTT user ``admin`` loses its publicly
+        known password, first give the clients that use the password\n   ``robustmq``
+        their own users. The new password will be in the Secret ``NAME-mqtt``.\n\n8.
+        Convert the cluster. If the run is interrupted, repeat it. ``rollback`` returns
+        the members to their earlier pod template::\n\n       ansible-playbook robustmq.placement_center.deploy
+        -e @cluster.yml\n\n9. If you use the managed broker, run ``broker`` at a time
+        when **all clients may be disconnected**::\n\n       ansible-playbook robustmq.placement_center.broker
+        -e @cluster.yml --check --diff\n       ansible-playbook robustmq.placement_center.broker
+        -e @cluster.yml\n\n   If the Service ``broker`` loses a listener without TLS
+        (step 5), the result depends on the Service's type:\n\n   - NodePort: the
+        other node ports move to the Service ``broker-external`` and keep their numbers.
+        Scripts must read them there.\n   - LoadBalancer: the Service keeps its address
+        but loses port 1883, so point the pods that use that port at ``broker-internal``.\n\n10.
+        If you use ``schedule`` or ``monitoring``, run them again. The scheduled Jobs
+        then run this release with its permissions, and you get the new\n    alerts.
+        ``pc_schedules`` must be set, and list every schedule that you want to keep::\n\n
+        \       ansible-playbook robustmq.placement_center.schedule -e @cluster.yml\n
+        \       ansible-playbook robustmq.placement_center.monitoring -e @cluster.yml\n\n
+        \   Scheduling ``backup`` or ``drill`` now needs Kubernetes 1.30. On 1.29,
+        first remove both from ``pc_schedules``, and use AWX or cron.\n    ``PlacementCenterMonitoringSilent``
+        now also fires if the metrics of ``status``, the kubelets or cAdvisor never
+        arrive. Provide them, or silence\n    the alert by its label ``source``.\n\n11.
+        Take a backup, test it, and follow the remaining warnings of ``status``. Without
+        ``admin.yml``, ``drill`` needs ``pc_drill_namespace``: an\n    empty namespace
+        in which the account has the drill Role, as the comment in its file of step
+        3 says::\n\n        ansible-playbook robustmq.placement_center.backup -e @cluster.yml\n
+        \       ansible-playbook robustmq.placement_center.drill -e @cluster.yml\n
+        \       ansible-playbook robustmq.placement_center.status -e @cluster.yml\n\nEarlier
+        backups stay restorable. If such a restore recreates the StatefulSet, repeat
+        steps 7 to 9.\n\n**Upgrade from 0.5.0 or earlier**\n\nYou need not install
+        the releases in between. Before step 7, read \"Breaking Changes / Porting
+        Guide\" in ``CHANGELOG.rst`` for every release after\nyours, and take those
+        steps too.\n\nFor a RobustMQ 0.4 cluster from 0.3.0 or earlier, step 8 restarts
+        the broker too. It also turns on the probes ``raft``, ``pc_log_hold``,\n``pc_messages_on_broker``
+        and ``pc_member_services``, unless ``cluster.yml`` sets ``pc_probes`` or those
+        variables.\n"
       security_fixes:
       - A missing permission no longer turns off the check for an unfinished restore,
         the lock of ``destroy``, the block on evictions, the check of quotas, the
@@ -1105,3 +1104,170 @@ releases:
     - members.yml
     - upgrade.yml
     release_date: '2027-01-06'
+  0.8.0:
+    changes:
+      breaking_changes:
+      - Playbooks no longer end a write pause that a killed run of release 0.6.0 or
+        earlier has left. Repeat that run with its own release before you upgrade.
+      - The playbook ``status`` no longer reads what the pod scripts of release 0.6.0
+        report. Run ``deploy`` and ``broker``, which replace them with the agent.
+      - The variables ``restore_restored`` and ``replace_member_replaced`` are gone.
+        Read ``restore_result`` and ``replace_member_result`` instead.
+      bugfixes:
+      - A busy broker no longer drops the first message of a new topic because it
+        uses the topic too early.
+      - A cancelled ``upgrade`` or ``deploy`` could still write its pod template seconds
+        later. Every write and every wait of every playbook now checks that ``ansible-playbook``
+        is alive and that the run has the Lease. A run that must stop only cleans
+        up.
+      - A failed expansion of a member's PVC is a warning, and no longer blocks snapshot
+        backups, ``broker`` or the repair of another member. Its advice names ``replace_member``,
+        and the report shows the driver's error.
+      - A leader that returned from a power loss with a shorter raft log than a follower
+        could leave the members with different records. It now waits for an election.
+      - A member that was missing records answered the broker, so devices lost their
+        sessions. The agent now keeps such a member stopped while the others have
+        a quorum. ``status`` reports ``filled_by_snapshot``, and ``replace_member``
+        repairs the member.
+      - A move opens its repository before it stops the broker.
+      - A power loss of all nodes took the sessions, subscriptions and topics of up
+        to half a minute, and with them acknowledged messages. The members now sync
+        their volumes as the broker does. ``deploy`` adds that to a running cluster.
+      - A server no longer exits at its start, and fails a first ``deploy``, because
+        an outgoing connection has taken its HTTP port.
+      - A snapshot backup of nearly 3,000 files no longer fails with ``manifest_too_large``.
+      - A subscriber that vanished with an unacknowledged message lost that message
+        if another subscriber had just vanished, if it returned after 15 to 21 seconds,
+        or if thousands of clients or topics were affected.
+      - A summary no longer suggests a second command because a hint's sentence has
+        a word such as "broker".
+      - A test server, restic or rclone that crashes is reported with its signal and
+        its error, and not as a damaged volume.
+      - A thread of the agent that fails now starts again, and ``status`` warns with
+        ``duty_failed``.
+      - An upgrade no longer repeats its last wait if the StatefulSet controller is
+        slow to see the final write.
+      - Crashed subscribers now also keep their messages where SELinux or gVisor denies
+        the kernel's diagnostics socket.
+      - Helper pods wait for a node that an autoscaler is adding, so the first ``deploy``
+        works on GKE Autopilot, EKS Auto Mode and Karpenter.
+      - On a cluster that prefers IPv6, ``deploy`` fails at once with ``ip_family_unsupported``.
+      - One subscription or last will with megabytes of data no longer stops a duty
+        of the agent.
+      - Roles run their modules on the controller, whatever connection the inventory
+        gives the host.
+      - The agent and ``status`` read the node records of RobustMQ's main branch,
+        so new topics no longer land on its members.
+      - The broker no longer replaces sessions because it has read from a lagging
+        first member, and no longer delays clients while that member is absent.
+      - The broker no longer starts while its consumer offsets could not be checked
+        after a power loss.
+      - The rollback of a restore starts the broker also if the members need more
+        than 15 seconds to start.
+      - Two subscriptions such as ``cmd`` of client ``site/a`` and ``a/cmd`` of client
+        ``site`` no longer cause endless raft writes.
+      - While the raft leader restarted, new connections failed, and MQTT 3.1.1 clients
+        lost acknowledged first messages of new topics. The broker's calls now wait
+        for the leader.
+      - '``deploy``, its roles and ``history`` no longer report ``done`` while a canary
+        waits, or while the broker has another image than the members.'
+      major_changes:
+      - If only the image changes, ``upgrade``, ``deploy``, ``rollback`` and ``broker``
+        restart each server inside its pod. Set ``pc_in_place=false`` to replace the
+        pods as before. ``restart`` still replaces them.
+      - '``upgrade`` and ``rollback`` offer an offline upgrade to an image that keeps
+        the data but cannot run beside the current one, such as RobustMQ''s main branch.
+        It is rehearsed on a copy, needs ``pc_confirm``, and undoes itself if it fails.'
+      minor_changes:
+      - A broker that starts quickly no longer keeps its clients waiting for another
+        1.2 seconds.
+      - A restic backup of VolumeSnapshots starts 5 pods instead of 11. Its result
+        then has no ``seconds.fill``.
+      - A restore in place starts the broker once instead of twice, while it watches
+        the members, so clients return sooner.
+      - A summary does not repeat the warnings that Ansible has printed, and does
+        not advise a role that the play runs anyway.
+      - Every restart of the broker has a receipt with its images, its cause and the
+        clients' outage. Every receipt names the Kubernetes user. ``history`` lists
+        the receipts.
+      - New shared subscriptions keep working after the 200th, without a run of ``broker``.
+      - The agent's init container takes half as long, which shortens every replacement
+        of a member's or the broker's pod.
+      - The alert ``PlacementCenterTopicCreationFailed`` and the key ``broker_failed_topics``
+        of ``status`` report failed topic creations.
+      - The broker loads a renewed certificate by itself, with one restart. It keeps
+        the working certificate if the new one is unusable.
+      - The default images are Python 3.15.3, restic 0.20.0, rclone 1.76.1 and Pushgateway
+        1.11.5. kubernetes.core 7 is supported.
+      - The name of a drill's own namespace starts with the cluster's namespace.
+      - The playbook ``backup`` with ``pc_list_kept=true`` prints a table, with each
+        backup's age, size, image, verification and last drill.
+      - The time for which the members have been Ready counts as stable time, before
+        an update's first restart and at the end of ``deploy``.
+      - With ``pc_update_broker=true``, ``upgrade`` and ``rollback`` continue with
+        the broker after the members.
+      - '``status`` warns with ``agent_outdated`` about pods that run an earlier release''s
+        agent. ``deploy`` and ``broker`` replace that agent with a restart, which
+        check mode shows.'
+      - backup - backups, also scheduled ones, continue while a canary waits or an
+        upgrade is paused, instead of failing with ``revisions_differ``. Such a backup
+        restores to the image and the pod template that the copied member ran.
+      release_summary: "New connections and new topics now survive the leader's restart,
+        and the members keep their records through a power loss. An upgrade to a new\nimage
+        restarts each server inside its pod. An offline upgrade reaches an image that
+        cannot run beside the current one.\n\n**Upgrade from 0.7.0**\n\nThe members
+        restart one at a time, and the broker restarts once. ``cluster.yml`` stands
+        for your cluster's variables. It must have all of them,\nbecause ``deploy``
+        resets a setting that you omit. The permissions are unchanged.\n\n1. Let running
+        operations finish. Finish or roll back any update of the members. Run ``wake``
+        if the cluster is hibernated, ``fence`` with\n   ``pc_fence=false`` if a member
+        is fenced, and ``pause`` with ``pc_paused=false`` if updates are paused.\n\n2.
+        Install this release on every Ansible controller. For AWX, rebuild the execution
+        environment::\n\n       ansible-galaxy collection install --force robustmq-placement_center-0.8.0.tar.gz\n\n
+        \  If you mirror images, copy the new default images, which the minor changes
+        name.\n\n3. In your own plays, replace ``restore_restored`` with ``restore_result``,
+        and ``replace_member_replaced`` with ``replace_member_result``.\n\n4. If you
+        use ``schedule``, run it again, so that the Jobs run this release.\n\n5. Give
+        the members this release's agent. A cluster of one member serves no client
+        meanwhile::\n\n       ansible-playbook robustmq.placement_center.deploy -e
+        @cluster.yml\n\n6. If the cluster has a managed broker, give it the agent
+        too. That disconnects all MQTT clients::\n\n       ansible-playbook robustmq.placement_center.broker
+        -e @cluster.yml\n\n7. If you use ``monitoring``, run it again, for the new
+        and changed alerts.\n\n8. Run ``status``, which must not warn with ``agent_outdated``.\n\n9.
+        Run ``backup``, because a restore of an older backup can bring the earlier
+        agent back.\n"
+      security_fixes:
+      - A client could keep every server from starting with about 70 shared subscriptions
+        that have long names. The agent now deletes such groups.
+      - A comment or a title in the signing key's file or Secret no longer verifies
+        a backup, a restore test or a restore's saved progress. To restore a backup
+        that an earlier release signed with such a line, set ``pc_accept_unsigned``.
+      - A last will to ``$SYS/events`` could block the broker's start, take another
+        client's session offline, or change its subscriptions at the next start. The
+        agent now ignores every event that a client has written.
+      - Clients now wait while the broker's internal topics, which contain last wills
+        and addresses, are not hidden.
+      - The hint of ``acl_ineffective`` no longer recommends Deny rules. Any client
+        can bypass RobustMQ's access rules, so devices that must not see each other's
+        messages need separate clusters.
+      - The test of a NetworkPolicy fails if an ``ipBlock`` admits pods to a port
+        without authentication.
+    fragments:
+    - agent-rollout.yml
+    - clients.yml
+    - clouds.yml
+    - everyday.yml
+    - killed-runs-and-canary-backups.yml
+    - leader-restart.yml
+    - members.yml
+    - old-programs.yml
+    - release.yml
+    - starts.yml
+    - unattended-broker.yml
+    - upgrade.yml
+    modules:
+    - description: Change to an image that cannot run beside the current one, with
+        all servers stopped
+      name: pc_offline_upgrade
+      namespace: ''
+    release_date: '2027-01-10'

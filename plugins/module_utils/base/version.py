@@ -4,4 +4,4 @@
 
 from __future__ import annotations
 
-COLLECTION_VERSION = "0.7.0"
+COLLECTION_VERSION = "0.8.0"
