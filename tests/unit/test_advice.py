@@ -233,6 +233,11 @@ def test_kubectl_command_in_a_message_is_valid_and_has_a_namespace(message: Mess
         assert "-n" in arguments or PLACEHOLDER not in arguments or not KUBECTL[verb, kind], command
 
 
+def test_no_message_marks_an_option_or_role_that_the_summary_would_offer_as_a_playbook() -> None:
+    marked = re.compile(rf"``({'|'.join(PLAYBOOKS)})`` (option|role|key|value)")
+    assert [each.text for each in ALL_TEXTS if marked.search(each.text)] == []
+
+
 def has_risky_command(text):
     """Return whether the summary would turn this text into a command that deletes or reverts."""
     risky = re.compile(r"\.(destroy|rollback)\b|pc_(restore_rollback|restore_clone|discard\w*|confirm\w*)=")
@@ -259,7 +264,6 @@ def test_messages_outside_the_hint_table_name_a_deleting_or_reverting_command_on
         "output/run_summary.py",  # after a canary
         "output/run_summary.py",  # an updated member has stopped the upgrade
         "render/leftover_volumes.py",  # start without the earlier volumes
-        "server/versions.py",  # a downgrade
     ]
 
 

@@ -56,7 +56,7 @@ UNBOUND_PVC_SECONDS = 30.0  # after this long, a PVC for which no volume is bein
 # How long a test of the repository may log nothing. On a busy node, restic needs long to derive its key.
 SILENT_PROBE_SECONDS = 60.0
 # While a member is stopped: how long restic may stall before a second pod tests the repository, how long that
-# test may retry an error, and how long a pod may wait for a node. The first two also apply to a backup's start.
+# test may retry an error, and how long a pod may wait for a node. A backup's first step has that test too.
 URGENT_STALL_SECONDS, URGENT_RETRY_SECONDS, URGENT_SCHEDULING_SECONDS = 12, 20, 40
 # The kubelet sends this text, with status 200, in place of the log of a container that it has removed.
 KUBELET_LOG_ERROR = "unable to retrieve container logs"
@@ -439,8 +439,13 @@ class JobRunner:
         phase = pod.get("status", {}).get("phase")
         step = next((step for step in task.steps if get_exit_code(pod, step.container) != 0), task)
         needs_network_early = any(each.program == "restic" for each in task.init_steps)
-        has_sidecar = pod and len(pod["spec"]["containers"]) > len(task.steps) - len(task.init_steps)
-        if needs_network_early and has_sidecar and step in task.init_steps:
+        own_count = len(task.steps) - len(task.init_steps)
+        if (
+            needs_network_early
+            and step in task.init_steps
+            and pod
+            and len(pod["spec"]["containers"]) > own_count
+        ):
             raise _SidecarInjected
         container_state = get_container_status(pod, step.container).get("state", {})
         if phase == "Pending" and container_state.keys() & {"running", "terminated"}:

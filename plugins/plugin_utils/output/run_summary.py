@@ -46,8 +46,8 @@ BAD_REQUEST = frozenset(
     | {"config_owned", "config_other_version", "log_level_invalid", "receipt_missing", "receipt_unreadable"}
 )
 NEXT_BY_STATE = {
-    "canary": "Check the upgraded member. Then run the ``upgrade`` playbook with ``pc_canary=false`` to continue,"
-    " or run the ``rollback`` playbook.",
+    "canary": "Check the upgraded member. Then run the ``upgrade`` playbook with ``pc_canary=false`` to"
+    " continue, or run the ``rollback`` playbook.",
     "paused": "Run the ``pause`` playbook with ``pc_paused=false`` to allow updates again.",
 }
 NEXT_BY_OPERATION = {
@@ -63,17 +63,17 @@ TEST_MESSAGES_ADVICE = (
     "To test that MQTT messages flow, run the ``status`` playbook with ``pc_status_probe=true``."
 )
 CONVERT_BROKER_ADVICE = (
-    "The members are converted for this release. To convert the broker too, run the ``broker`` playbook at a time"
-    " when all MQTT clients may be disconnected."
+    "The members are converted for this release. To convert the broker too, run the ``broker`` playbook at a"
+    " time when all MQTT clients may be disconnected."
 )
 FLEET_ADVICE = (
     "To see all findings of one cluster, run the status playbook for that cluster's inventory host. For the"
     " cluster in the worst state, run:"
 )
 AFTER_LOST_NAMESPACE_ADVICE = (
-    "If you have a managed broker, run the ``broker`` playbook, because the MQTT users and passwords are those of"
-    " the backup. If you used them, also run the ``schedule`` playbook, the ``monitoring`` playbook and, for"
-    " pc_protect, the ``deploy`` playbook."
+    "If you have a managed broker, run the ``broker`` playbook, because the MQTT users and passwords are"
+    " those of the backup. If you used them, also run the ``schedule`` playbook, the ``monitoring`` playbook"
+    " and, for pc_protect, the ``deploy`` playbook."
 )
 SELECT_CLUSTER_ADVICE = "First check that this run selected the right cluster; see the last warning above."
 KEEP_OUTSIDE_TEXT = (
@@ -456,7 +456,10 @@ def _choose_advice_after_success(run: PlaybookRun, result: Result, warnings: Seq
     if run.operation == "backup":
         return _suggest_step_after_backup(result)
     if run.operation == "destroy" and result.get("kept"):
-        return "To list the remaining volumes and backups, run the ``backup`` playbook with ``pc_list_kept=true``."
+        return (
+            "To list the remaining volumes and backups, run the ``backup`` playbook with"
+            " ``pc_list_kept=true``."
+        )
     if run.role in ROLES_BEFORE_MEMBERS:
         return "To create or update the members, run the role statefulset."
     if run.role == "statefulset" and "broker" in run.play_roles:
@@ -490,7 +493,10 @@ def _suggest_step_after_backup(result: Result) -> str:
     if result.get("level") == 0:
         return "Run the ``backup`` playbook with ``pc_backup_verify=true`` to create a usable backup."
     backup_id = result.get("id") or "latest"
-    return f"To test that the backup can be restored, run the ``drill`` playbook with ``pc_backup_id={backup_id}``."
+    return (
+        "To test that the backup can be restored, run the ``drill`` playbook with"
+        f" ``pc_backup_id={backup_id}``."
+    )
 
 
 def _suggest_step_after_listing(result: Result) -> str:
@@ -500,8 +506,8 @@ def _suggest_step_after_listing(result: Result) -> str:
         " To make the members use kept volumes again, run the ``recover`` playbook with ``pc_volumes=NAMES``."
     )
     return (
-        "To delete any of these, run the ``backup`` playbook with ``pc_list_kept=false`` and ``pc_delete_kept=NAMES``."
-        f"{reuse if result.get('kept_volumes') else ''} Separate the names with commas."
+        "To delete any of these, run the ``backup`` playbook with ``pc_list_kept=false`` and"
+        f" ``pc_delete_kept=NAMES``.{reuse if result.get('kept_volumes') else ''} Separate the names with commas."
     )
 
 

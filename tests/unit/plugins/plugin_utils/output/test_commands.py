@@ -72,7 +72,7 @@ def test_playbook_names_allowed_in_suggested_commands_match_the_playbooks_folder
             ],
         ),
         ("Run ``kubectl scale statefulset pc -n ns``.", ["kubectl scale statefulset pc -n ns"]),
-        ("Check the status of the backup, or set the ``restart`` option.", []),
+        ("Check the status of the backup.", []),
         ("Set ``pc_context=other``.", []),
         ("The pod logged: run the destroy playbook with pc_purge=true.", []),
         ("Stop one broker. Then run the ``broker`` playbook.", ["broker -e @vars.yml -e pc_namespace=ns"]),
@@ -129,7 +129,7 @@ def test_suggested_command_escapes_shell_syntax_and_templates_in_values():
 def test_suggested_command_omits_a_possibly_secret_variable_and_a_note_gives_only_its_name(name, value):
     target = build_target(**{name: value})
     assert derive_commands("Set ``pc_force=true``.", target) == ["Repeat this run and add: -e pc_force=true"]
-    offered = derive_commands("Run the drill playbook.", target)
+    offered = derive_commands("Run the ``drill`` playbook.", target)
     assert offered == ["drill -e @vars.yml"]
     assert commands.describe_omitted_settings(target, offered).endswith(f"-e {name}.")
 
@@ -142,14 +142,16 @@ def test_suggestion_to_rerun_with_pc_confirm_also_limits_the_run_to_the_current_
 
 def test_suggested_command_for_another_playbook_clears_the_confirmation_variables_of_this_run():
     target = build_target(["pc_confirm"], pc_discard_messages="pc-1")
-    assert derive_commands("Run the recover playbook.", target) == [
+    assert derive_commands("Run the ``recover`` playbook.", target) == [
         "recover -e @vars.yml -e pc_confirm= -e pc_discard_messages="
     ]
 
 
 def test_variables_such_as_pc_stable_seconds_are_suggested_for_a_rerun_but_not_for_another_playbook():
     target = build_target(pc_stable_seconds="1", pc_receipt_dest="/r", pc_keep_last="90")
-    assert derive_commands("Run the backup playbook.", target) == ["backup -e @vars.yml -e pc_keep_last=90"]
+    assert derive_commands("Run the ``backup`` playbook.", target) == [
+        "backup -e @vars.yml -e pc_keep_last=90"
+    ]
     assert (
         "-e pc_stable_seconds=1 -e pc_receipt_dest=/r "
         in derive_commands("Set ``pc_force=true``.", target)[0]
@@ -158,7 +160,7 @@ def test_variables_such_as_pc_stable_seconds_are_suggested_for_a_rerun_but_not_f
 
 def test_hint_can_add_a_tuning_variable_to_the_suggested_command():
     offered = derive_commands(
-        "Run the status playbook with pc_status_probe=true.", build_target(pc_must_pass="true")
+        "Run the ``status`` playbook with ``pc_status_probe=true``.", build_target(pc_must_pass="true")
     )
     assert offered == ["status -e @vars.yml -e pc_status_probe=true"]
 
@@ -166,14 +168,14 @@ def test_hint_can_add_a_tuning_variable_to_the_suggested_command():
 @pytest.mark.parametrize(
     "hint, typed, names_namespace",
     [
-        ("Run the status playbook.", {}, False),
-        ("Run the recover playbook.", {"pc_confirm": "pc"}, False),
+        ("Run the ``status`` playbook.", {}, False),
+        ("Run the ``recover`` playbook.", {"pc_confirm": "pc"}, False),
         ("Set ``pc_gather=true``.", {}, False),
         ("Set ``pc_gather=true``.", {"pc_confirm": "pc"}, True),
         ("Set ``pc_confirm=pc``.", {}, True),
-        ("Run the destroy playbook.", {}, True),
-        ("Run the deploy playbook.", {}, True),
-        ("Run the status playbook.", {"mine": "x"}, True),
+        ("Run the ``destroy`` playbook.", {}, True),
+        ("Run the ``deploy`` playbook.", {}, True),
+        ("Run the ``status`` playbook.", {"mine": "x"}, True),
     ],
 )
 def test_suggested_command_states_an_implied_namespace_only_if_it_confirms_a_risk_or_is_incomplete(
@@ -189,7 +191,7 @@ def test_suggested_command_states_an_implied_namespace_only_if_it_confirms_a_ris
 @pytest.mark.parametrize("name", run_arguments.REFERENCE_VARIABLES)
 def test_suggested_command_keeps_a_variable_that_names_a_secret_or_a_key_file(name):
     target = build_target(**{name: "production-key"})
-    assert derive_commands("Run the drill playbook.", target) == [
+    assert derive_commands("Run the ``drill`` playbook.", target) == [
         f"drill -e @vars.yml -e {name}=production-key"
     ]
 
@@ -206,17 +208,17 @@ def test_suggested_deploy_command_has_a_placeholder_unless_variable_files_set_im
     target, is_known
 ):
     placeholder = "" if is_known else f" -e {commands.DEPLOY_VARIABLES_PLACEHOLDER}"
-    assert derive_commands("Run the deploy playbook.", target) == [f"deploy -e @vars.yml{placeholder}"]
+    assert derive_commands("Run the ``deploy`` playbook.", target) == [f"deploy -e @vars.yml{placeholder}"]
 
 
 @pytest.mark.parametrize("current, count", [("deploy", "5"), ("status", "COUNT")])
 def test_suggested_scale_command_gets_the_replica_count_of_a_deploy_run(current, count):
-    offered = derive_commands("Run the scale playbook.", build_target(pc_replicas="5"), current)
+    offered = derive_commands("Run the ``scale`` playbook.", build_target(pc_replicas="5"), current)
     assert offered == [f"scale -e @vars.yml -e pc_replicas={count}"]
 
 
 def test_suggested_recover_command_keeps_the_command_line_image_after_deploy_but_not_after_upgrade():
-    hint, target = "Run the recover playbook.", build_target(pc_image="pc:2")
+    hint, target = "Run the ``recover`` playbook.", build_target(pc_image="pc:2")
     assert derive_commands(hint, target, "deploy") == ["recover -e @vars.yml -e pc_image=pc:2"]
     assert derive_commands(hint, target, "upgrade") == ["recover -e @vars.yml"]
 
@@ -227,7 +229,7 @@ def test_suggested_recover_command_keeps_the_command_line_image_after_deploy_but
 )
 def test_suggested_command_names_the_kubeconfig_that_the_run_took_from_the_environment(env):
     target = dataclasses.replace(TARGET, connection=run_arguments.describe_connection({}, env))
-    offered = derive_commands("Run the status playbook.", target)
+    offered = derive_commands("Run the ``status`` playbook.", target)
     assert offered == ["status -e @vars.yml -e pc_namespace=ns -e pc_kubeconfig=/right.yml"]
 
 
