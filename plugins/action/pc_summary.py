@@ -17,6 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import a
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import (
     commands,
     outcome,
+    playbook_run,
     result_file,
     run_arguments,
     run_summary,
@@ -85,7 +86,7 @@ class ActionModule(ActionBase):
         check_mode = bool(self._task.check_mode)
         variable_checks = options["results"] if is_fleet else [variables.get("pc_shared_variable_check", {})]
         ambiguity = next((check.get("ambiguity", "") for check in variable_checks), "")
-        run = run_summary.PlaybookRun(
+        run = playbook_run.PlaybookRun(
             options["operation"],
             options["results"],
             target,
@@ -104,7 +105,7 @@ class ActionModule(ActionBase):
         cluster = "/".join(filter(None, (options["namespace"], options["name"])))
         subject = " for ".join(
             filter(
-                None, (run.role if run.role in run_summary.ROLES_BEFORE_MEMBERS else run.operation, cluster)
+                None, (run.role if run.role in playbook_run.ROLES_BEFORE_MEMBERS else run.operation, cluster)
             )
         )
         # Another host's failure can cut this host's role short, and the results would not show that.

@@ -27,6 +27,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kube
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import ansible_compat
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import (
     commands,
+    playbook_run,
     result_file,
     run_summary,
     run_timer,
@@ -96,7 +97,7 @@ class ActionModule(ActionBase):
         host = (task_vars or {}).get("inventory_hostname", "")
         seconds = run_timer.stop(task_vars or {})
         if not self._task.no_log:
-            run = run_summary.PlaybookRun(
+            run = playbook_run.PlaybookRun(
                 "", [failure], commands.ClusterArguments({}), duration_seconds=seconds
             )
             terminal.print_summary(f"the variable check (host {host})", run_summary.build_summary_rows(run))

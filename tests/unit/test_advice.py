@@ -261,8 +261,8 @@ def test_messages_outside_the_hint_table_name_a_deleting_or_reverting_command_on
         "operations/restore/volume_restorer.py",
         "operations/upgrade/checks.py",  # the first start never finished
         "operations/upgrade/storage_format.py",  # an unfinished update
-        "output/run_summary.py",  # after a canary
-        "output/run_summary.py",  # an updated member has stopped the upgrade
+        "output/next_step.py",  # after a canary
+        "output/next_step.py",  # an updated member has stopped the upgrade
         "render/leftover_volumes.py",  # start without the earlier volumes
     ]
 

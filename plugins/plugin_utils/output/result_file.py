@@ -18,10 +18,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.schedule.command import (
     RESULT_FILE_VARIABLE,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import run_summary
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import (
+    playbook_run,
+    run_summary,
+)
 
 
-def save_failure(run: run_summary.PlaybookRun) -> None:
+def save_failure(run: playbook_run.PlaybookRun) -> None:
     """Write one line with the reason code and one with the summary, if the run is a Job's and has failed."""
     path, last_result = os.environ.get(RESULT_FILE_VARIABLE), run.completed_results[-1]
     if not path or not last_result.get("failed"):

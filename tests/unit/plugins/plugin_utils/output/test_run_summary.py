@@ -8,6 +8,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import list_steps
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import (
     commands,
+    playbook_run,
     result_file,
     run_summary,
 )
@@ -16,7 +17,7 @@ TARGET = commands.ClusterArguments({"pc_name": "pc"}, is_command_line_complete=T
 
 
 def summarize(operation, *results, **options):
-    return run_summary.build_summary_rows(run_summary.PlaybookRun(operation, results, TARGET, **options))
+    return run_summary.build_summary_rows(playbook_run.PlaybookRun(operation, results, TARGET, **options))
 
 
 def list_row_texts(rows, label):
@@ -82,7 +83,7 @@ def test_result_file_of_a_failed_job_includes_the_warnings_that_the_status_scree
 ):
     monkeypatch.setenv(result_file.RESULT_FILE_VARIABLE, str(tmp_path / "result"))
     failure = build_screen_result("a", failed=True, reason="no_leader")
-    result_file.save_failure(run_summary.PlaybookRun("status", [failure], TARGET, screen_shown=True))
+    result_file.save_failure(playbook_run.PlaybookRun("status", [failure], TARGET, screen_shown=True))
     assert "a: Text." in (tmp_path / "result").read_text()
 
 
