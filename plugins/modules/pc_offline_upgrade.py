@@ -89,17 +89,26 @@ options:
 """
 
 EXAMPLES = r"""
+- name: Test the image, and stage it if a rolling upgrade works
+  robustmq.placement_center.pc_stage:
+    namespace: robustmq
+    image: "{{ next_image }}"
+    defer_offline: true
+  register: staged
+
 - name: Show the plan and the expected outage
   robustmq.placement_center.pc_offline_upgrade:
     namespace: robustmq
     image: "{{ next_image }}"
   check_mode: true
+  when: staged.offline
 
 - name: Upgrade, and accept the outage
   robustmq.placement_center.pc_offline_upgrade:
     namespace: robustmq
     image: "{{ next_image }}"
     confirm: placement-center
+  when: staged.offline
 """
 
 RETURN = r"""

@@ -8,6 +8,7 @@ from __future__ import annotations
 import importlib
 import json
 import pathlib
+import re
 
 import pytest
 import yaml
@@ -17,6 +18,7 @@ from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.members.login import apply_secret
 from tests.integration.support.services.monitoring import install_operator_crds
 from tests.integration.support.services.s3 import S3
+from tests.integration.trial.test_offline import APART
 from tests.real.support.broker import ManagedBroker
 from tools.environment import COLLECTION, ROOT
 
@@ -28,10 +30,10 @@ MODULES = {path.stem for path in (ROOT / "plugins/modules").glob("pc_*.py")}
 
 
 class Examples:
-    """Runs examples against one cluster, and remembers whose have run."""
+    """Runs examples against one cluster."""
 
     def __init__(self, cluster: Cluster, folder: pathlib.Path) -> None:
-        self.cluster, self.done = cluster, set()
+        self.cluster = cluster
         self.replacements = {
             "/var/tmp": str(folder),
             "namespace: robustmq": f"namespace: {cluster.namespace}",
@@ -51,7 +53,6 @@ class Examples:
         }
         run = self.cluster.run_ansible(["ansible-playbook", "/dev/stdin"], json.dumps([play]))
         assert (run.failure().get("reason", "") if run.exit_code else None) == fails_with, run.output
-        self.done.add(module)
         return run.last_result(module)
 
 
@@ -61,21 +62,20 @@ def test_example_of_pc_apply_deploys_three_members(cluster, tmp_path):
     assert cluster.get("statefulset", NAME)["status"]["readyReplicas"] == 3
 
 
-def test_examples_of_all_other_modules_do_what_their_names_say(members, class_name, tmp_path):
-    examples = Examples(members, tmp_path)
+@pytest.fixture
+def examples(members, class_name, tmp_path):
+    """Return a runner for a cluster with a broker, on volumes that can grow."""
     xfs = {"type": "gp3", "csi.storage.k8s.io/fstype": "xfs"}
     members.play_successfully("deploy", pc_storage_class=class_name, pc_storage_parameters=xfs)
     ManagedBroker.deploy(members)
-    check_reading_modules(examples)
-    check_broker_modules(examples)
-    check_backup_modules(examples, tmp_path)
-    check_update_modules(examples)
-    check_member_modules(examples)
-    assert examples.run("pc_destroy")["changed"] and not members.find("statefulset", NAME)
-    assert MODULES - examples.done == {"pc_apply"}
+    return Examples(members, tmp_path)
 
 
-def check_reading_modules(examples):
+def test_this_file_runs_the_examples_of_every_module():
+    assert set(re.findall(r'\.run\(\s*"(pc_\w+)"', pathlib.Path(__file__).read_text())) == MODULES
+
+
+def test_examples_of_the_reading_modules(examples):
     namespace = examples.cluster.namespace
     assert examples.run("pc_health", {"stable_seconds: 30": "stable_seconds: 1"})["healthy"]
     volumes = examples.run("pc_pvc_check", {"minutes: 5": "seconds: 1"})
@@ -99,7 +99,7 @@ def read_node(examples):
     return examples.cluster.get("pod", f"{NAME}-1")["spec"]["nodeName"]
 
 
-def check_broker_modules(examples):
+def test_examples_of_the_broker_modules(examples):
     members = examples.cluster
     own = members.get("statefulset", "broker")["spec"]["template"]["spec"]["volumes"]
     certificate = next(
@@ -114,7 +114,7 @@ def check_broker_modules(examples):
     assert examples.run("pc_monitoring")["changed"]
 
 
-def check_backup_modules(examples, folder):
+def test_examples_of_the_backup_modules(examples, tmp_path):
     members = examples.cluster
     s3 = S3(members)
     s3.apply_credentials()
@@ -130,12 +130,12 @@ def check_backup_modules(examples, folder):
     assert examples.run("pc_restore", {"20261125-070501-4f3a": backup_id})["state"] == "done"
     assert not examples.run("pc_recover")["changed"]
     receipt = next(iter(members.get("configmap", f"{NAME}-receipts")["data"].values()))
-    (folder / "20260101T000000.000Z-update-1a2b3c.json").write_text(receipt)
+    (tmp_path / "20260101T000000.000Z-update-1a2b3c.json").write_text(receipt)
     assert pathlib.Path(examples.run("pc_report")["path"]).is_file()
     assert examples.run("pc_schedule", {"*/5 * * * *": "0 0 29 2 *"})["changed"]
 
 
-def check_update_modules(examples):
+def test_examples_of_the_update_modules(examples):
     members, new_image = examples.cluster, "ghcr.io/robustmq/robustmq:v0.4.12"
     assert examples.run("pc_pause")["changed"]
     first = members.get("statefulset", NAME)["status"]["currentRevision"]
@@ -145,10 +145,13 @@ def check_update_modules(examples):
     assert not examples.run("pc_rollback", {"placement-center-6d5f8b7c4": first})["changed"]
     assert {each["revision"] for each in examples.run("pc_history")["members"]} == {first}
     assert examples.run("pc_stage")["changes"]
-    examples.run("pc_offline_upgrade", only=slice(1), next_image=new_image)
 
 
-def check_member_modules(examples):
+def test_example_of_pc_offline_upgrade_reaches_an_image_that_cannot_run_beside_the_current_one(examples):
+    assert examples.run("pc_offline_upgrade", next_image=APART)["state"] == "done"
+
+
+def test_examples_of_the_member_modules(examples):
     members = examples.cluster
     assert examples.run("pc_restart", only=slice(None, None, 2))["changed"]  # the only node cannot be drained
     examples.run("pc_gather")
@@ -161,3 +164,4 @@ def check_member_modules(examples):
     assert members.get("statefulset", NAME)["status"]["readyReplicas"] == 5
     assert examples.run("pc_protect")["changed"]
     members.run_module("pc_protect", state="absent")
+    assert examples.run("pc_destroy")["changed"] and not members.find("statefulset", NAME)
