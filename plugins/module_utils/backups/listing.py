@@ -21,7 +21,6 @@ from .manifests import StoredBackup, describe_destination
 from .store import BackupStore
 
 TABLE_HEADER = ("BACKUP", "AGE", "SIZE", "IMAGE", "VERIFIED", "LAST DRILL", "LOCATION")
-VERIFICATION_BY_LEVEL = ("no", "read back", "opened")
 
 
 def list_backups(ctx: ModuleContext) -> dict[str, t.Any]:
@@ -58,7 +57,7 @@ def format_backup_table(backups: Iterable[StoredBackup], keys: SigningKeys | Non
     rows = []
     for backup in backups:
         row = catalog.build_backup_row(backup, keys, now)
-        verified = f"no ({row['reason']})" if row["reason"] else VERIFICATION_BY_LEVEL[min(row["level"], 2)]
+        verified = f"no ({row['reason']})" if row["reason"] else f"level {row['level']}"
         age = size = version = place = "-"
         if row["method"]:  # the manifest can be trusted
             age, size = format_age(row["created"], now), f"{row['bytes'] / 2**20:.1f} MiB"

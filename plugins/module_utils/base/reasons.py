@@ -64,7 +64,7 @@ DEFAULT_RULE = Rule()
 _SPECIAL_RULES = {
     "set_missing": Rule(blocks_backup=True),
     "service_missing": Rule(is_stuck=True),
-    "set_not_observed": Rule(blocks_backup=True, is_transient=True),
+    "set_not_observed": Rule(blocks_backup=True, is_transient=True, silent_in_operations=("expand",)),
     "pod_cannot_be_created": Rule(is_stuck=True),
     "pod_unschedulable": Rule(fixable_by_new_pod=True, is_stuck=True),
     "pod_image": Rule(fixable_by_new_pod=True, is_stuck=True, volume_intact=True),

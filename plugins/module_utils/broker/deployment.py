@@ -22,6 +22,7 @@ from ..engine.new_pods.placeholders import check_requests_fit_on_a_node
 from ..engine.volumes.broker_pvc_act import describe_missing_guard, read_view
 from ..k8s.objects import replace_pod_template
 from ..render import active_config, preserved_settings
+from ..render.agent import has_outdated_agent
 from ..render.broker import exposure
 from ..render.broker.config import list_undeclared_settings
 from ..render.changes import ObjectChange
@@ -228,6 +229,8 @@ class Deployment(BrokerOperation):
     def _describe_cause(self, current: Broker) -> str:
         if current.container["image"] != self._desired.container["image"]:
             return outages.NEW_IMAGE
+        if has_outdated_agent(current.statefulset["spec"]["template"]["spec"]):
+            return "new agent"
         return "new settings" if self._differing else outages.describe_running_operation(self.ctx)
 
     def _find_switchable_broker(self, prepared: lifecycle.PreparedStart) -> Broker | None:

@@ -17,6 +17,7 @@ from .health import report
 from .model import Reason
 from .names import FINISHED_ANNOTATION, STAGED_ANNOTATION, get_annotation
 
+AGENT_CODE_FIELDS = ("initContainers.agent.command", "initContainers.agent.env.AGENT_")
 MAX_SHOWN_VALUE_CHARS = 60  # a diff shows longer values as "..."
 
 
@@ -234,9 +235,10 @@ def diff_pod_templates(old: Object, new: Object, profile: Profile) -> list[str]:
         if before == after:
             continue
         label = path.removeprefix("spec.").replace(container_prefix, "", 1)
-        lines.append(f"{label}: {_format_field_value(path, before)} -> {_format_field_value(path, after)}")
+        change = f"{label}: {_format_field_value(path, before)} -> {_format_field_value(path, after)}"
+        lines.append("the agent's code" if label.startswith(AGENT_CODE_FIELDS) else change)
 
-    return lines
+    return list(dict.fromkeys(lines))
 
 
 def _flatten_fields(value: t.Any, path: str) -> dict[str, t.Any]:

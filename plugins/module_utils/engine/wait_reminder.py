@@ -77,4 +77,4 @@ def _report_unready_objects(ctx: ModuleContext, namespace: str, write: Log) -> N
 
     pods, pvcs, events = map(list_if_possible, ("Pod", "PersistentVolumeClaim", "Event"))
     for line in explain_unready_objects(ctx.name, pods, pvcs, events)[:MAX_LINES]:
-        write(f"- {line}")
+        write(f"- {line}" if namespace == ctx.namespace else f"- In namespace {namespace}: {line}")

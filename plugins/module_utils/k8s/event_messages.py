@@ -35,7 +35,17 @@ def get_event_timestamp(event: Object) -> str:
 def format_relevant_event(events: list[Object], uid: str) -> str:
     """Return "reason: message" of the object's most relevant Event, or an empty string if it has none."""
     event = find_relevant_event(events, uid)
-    return f"{event.get('reason')}: {event.get('message')}" if event else ""
+    if not event:
+        return ""
+    return (
+        describe_normal_start(str(event.get("message"))) or f"{event.get('reason')}: {event.get('message')}"
+    )
+
+
+def describe_normal_start(message: str) -> str:
+    """Return a calm text if an Event only reports a starting server's closed port; otherwise empty."""
+    is_starting = message.startswith("Startup probe failed") and message.endswith("connection refused")
+    return "the server has not opened its port yet" if is_starting else ""
 
 
 def find_relevant_event(events: list[Object], uid: str) -> Object:

@@ -41,6 +41,7 @@ NEXT_BY_STATE = {
 NEXT_BY_OPERATION = {
     "deploy": "Connect your MQTT brokers to the cluster, then run the ``backup`` playbook.",
     "evidence": "Review the support bundle before you share it.",
+    "expand": "Put the new size into your variables file.",
     "hibernate": "To start the members again, run the ``wake`` playbook.",
     "report": "Open the report in a browser.",
 }
@@ -113,9 +114,9 @@ def suggest_after_success(run: PlaybookRun, result: Result, warnings: Sequence[s
     if run.role in ROLES_BEFORE_MEMBERS and "statefulset" in run.play_roles:
         return "", []
     if run.check_mode and run.operation not in READ_ONLY:
-        if not has_changed(run.completed_results):
-            return "No action is needed.", []
-        return "To apply the changes, run the playbook without check mode.", []
+        if has_changed(run.completed_results):
+            return "To apply the changes, run the playbook without check mode.", []
+        return _offer(run, _find_urgent_hint(run, warnings) or _refer_to_warnings(warnings))
     if state == "planned":
         backup_id = (result.get("backup") or {}).get("id")
         confirmation = {"pc_confirm": run.target.variables.get("pc_name", "")}
@@ -135,7 +136,24 @@ def suggest_after_success(run: PlaybookRun, result: Result, warnings: Sequence[s
     advice = _choose_advice_after_success(run, result, warnings)
     if result.get("not_restored"):
         advice += f" {AFTER_LOST_NAMESPACE_ADVICE}"
+    return _offer(run, advice)
+
+
+def _offer(run: PlaybookRun, advice: str) -> tuple[str, list[str]]:
     return strip_backticks(advice), commands.build_commands(list_steps(advice), run.target, run.operation)
+
+
+def _refer_to_warnings(warnings: Sequence[object]) -> str:
+    return "Review the warnings." if warnings else "No action is needed."
+
+
+def _find_urgent_hint(run: PlaybookRun, warnings: Sequence[str]) -> str:
+    """Return the hint of the first urgent warning; empty if there is none."""
+    for code in URGENT_WARNINGS:
+        is_relevant = code != "revisions_differ" or run.operation in RELEASE_OPERATIONS
+        if is_relevant and any(text.startswith(code) for text in warnings):
+            return get_rule(code).hint
+    return ""
 
 
 def _choose_advice_after_success(run: PlaybookRun, result: Result, warnings: Sequence[str]) -> str:
@@ -163,7 +181,7 @@ def _choose_advice_after_success(run: PlaybookRun, result: Result, warnings: Seq
     if broker_advice := _suggest_step_for_brokers(run, result, warnings):
         return broker_advice
     if run.operation in NEEDS_NO_CHECK:
-        return "Review the warnings." if warnings else "No action is needed."
+        return _refer_to_warnings(warnings)
     return NEXT_BY_OPERATION.get(run.operation, "To check the cluster, run the ``status`` playbook.")
 
 
@@ -185,7 +203,7 @@ def _suggest_step_after_backup(result: Result) -> str:
             " the Secret."
         )
     if "plan" in result or "password_changed" in result:  # no backup was taken
-        return "Review the warnings." if result.get("warnings") else "No action is needed."
+        return _refer_to_warnings(result.get("warnings") or ())
     if result.get("level") == 0:
         return "Run the ``backup`` playbook with ``pc_backup_verify=true`` to create a usable backup."
     backup_id = result.get("id") or "latest"
@@ -203,7 +221,8 @@ def _suggest_step_after_listing(result: Result) -> str:
     )
     return (
         "To delete any of these, run the ``backup`` playbook with ``pc_list_kept=false`` and"
-        f" ``pc_delete_kept=NAMES``.{reuse if result.get('kept_volumes') else ''} Separate the names with commas."
+        f" ``pc_delete_kept=NAMES``.{reuse if result.get('kept_volumes') else ''} Separate the names with"
+        " commas."
     )
 
 
@@ -214,10 +233,8 @@ def _suggest_step_for_brokers(run: PlaybookRun, result: Result, warnings: Sequen
             "Restart every broker, because brokers still cache data from before the restore. Then run the"
             " ``status`` playbook."
         )
-    for code in URGENT_WARNINGS:
-        is_relevant = code != "revisions_differ" or run.operation in RELEASE_OPERATIONS
-        if is_relevant and any(text.startswith(code) for text in warnings):
-            return get_rule(code).hint
+    if hint := _find_urgent_hint(run, warnings):
+        return hint
     if result.get("connection"):
         return TEST_MESSAGES_ADVICE
     applied = next((each for each in run.results if each and each.get("broker")), {})

@@ -192,16 +192,16 @@ def _describe_warnings(run: PlaybookRun, warnings: Sequence[str]) -> list[Summar
 
     texts = []
     if on_screen:
-        texts.append(f"{_refer_to_warnings(on_screen)}, after the table of members.")
+        texts.append(f"{_count_warnings(on_screen)}, after the table of members.")
     if printed:
         codes = ", ".join(sorted({match[1] for text in printed if (match := WARNING_CODE.match(text))}))
-        texts.append(f"{_refer_to_warnings(printed)}{f' ({codes})' if codes else ''}.")
+        texts.append(f"{_count_warnings(printed)}{f' ({codes})' if codes else ''}.")
     texts += [text for text in warnings if text not in {*on_screen, *printed, run.ambiguity}]
     return [SummaryRow("Warning", text) for text in texts]
 
 
-def _refer_to_warnings(texts: set[str]) -> str:
-    return f"See the {len(texts)} warning{'s' * (len(texts) > 1)} above"
+def _count_warnings(texts: set[str]) -> str:
+    return f"See the {len(texts)} warnings above" if len(texts) > 1 else "See the warning above"
 
 
 def _list_warnings(result: Result) -> list[str]:

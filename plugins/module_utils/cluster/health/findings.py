@@ -12,7 +12,7 @@ from dataclasses import replace
 
 from ...base.errors import end_sentence
 from ...base.timestamps import parse_timestamp
-from ...k8s.event_messages import GENERIC_KUBELET_ERROR_PREFIX
+from ...k8s.event_messages import GENERIC_KUBELET_ERROR_PREFIX, describe_normal_start
 from ...k8s.pod_diagnosis import OOM_KILLED
 from ...server.profiles import PROFILES, Profile
 from ...server.versions import parse_image_tag
@@ -367,7 +367,8 @@ PROBE_EVENT_REASONS, TERMINATION_EVENT_REASONS, IMAGE_PULL_EVENT_REASONS = (
 
 def _find_pod_event_message(pod: Pod, events: Iterable[Event], reasons: Container[str]) -> str:
     """Return the message of the pod's latest event with one of these reasons, or an empty string."""
-    return _find_latest_event_message(f"Pod/{pod.name}", pod.created_at, events, reasons)
+    message = _find_latest_event_message(f"Pod/{pod.name}", pod.created_at, events, reasons)
+    return describe_normal_start(message) or message
 
 
 def _find_latest_event_message(

@@ -87,8 +87,8 @@ def describe_for_plan(observation: Observation) -> list[str]:
         )
     if not notes:
         notes.append(
-            "The members are set to keep their raft log for a restarting member (the log hold). The write"
-            " rate limit applies only until their metrics confirm that, which takes a few hundred writes."
+            "That limit applies to this run, because the cluster is too new to show that its log hold works."
+            " After a few hundred more raft writes, the limit no longer applies."
         )
     return notes
 

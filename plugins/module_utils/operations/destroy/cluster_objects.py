@@ -251,8 +251,10 @@ def _summarize_kept(
     others = [*_format_object_names("Secret", resources.kept_secrets), *resources.unrelated_objects, *copies]
     if not (ctx.options.purge and storage):
         return format_summary_of_kept_objects(storage, others)
+    kept = format_summary_of_kept_objects([], others)
     volumes = ", ".join(each["volume"] for each in storage)
-    return f"Due for deletion: volumes {volumes}. {format_summary_of_kept_objects([], others)}"
+    # Outside check mode, the task that deletes the volumes names them.
+    return f"Due for deletion: volumes {volumes}. {kept}" if ctx.check_mode else kept
 
 
 def format_summary_of_kept_objects(

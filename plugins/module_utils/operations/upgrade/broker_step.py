@@ -8,7 +8,7 @@ import typing as t
 from dataclasses import replace
 
 from ...base.aliases import Object
-from ...base.errors import PcError
+from ...base.errors import PcError, end_sentence
 from ...broker.findings import add_warning_if_outdated
 from ...broker.runtime import outages
 from ...cluster.broker.managed_broker import Broker, find_managed_broker, read_settings
@@ -54,7 +54,7 @@ def _preview(ctx: ModuleContext, result: Object, image: str) -> Object:
         f"After the members, the broker gets image {image}, which disconnects all MQTT clients for about"
         f" {outages.forecast_image_change_seconds(ctx):.0f} s."
     )
-    return {**result, "changed": True, "summary": f"{result.get('summary', '')} {line}".strip()}
+    return {**result, "changed": True, "summary": f"{end_sentence(result.get('summary', ''))} {line}".strip()}
 
 
 def _update(ctx: ModuleContext, broker: Broker) -> bool:

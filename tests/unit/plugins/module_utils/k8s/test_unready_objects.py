@@ -5,6 +5,9 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.event_messages import (
+    format_relevant_event,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.unready_objects import (
     explain_unready_objects,
 )
@@ -68,3 +71,11 @@ def test_progress_message_lists_a_pending_pvc_with_its_event_and_omits_a_bound_p
     ]
     (line,) = explain_unready_objects("pc", [], pvcs, [build_event("ProvisioningFailed", "no capacity")])
     assert "data-pc-1" in line and "no capacity" in line
+
+
+def test_closed_port_of_a_starting_server_is_not_worded_as_a_failure():
+    event = build_event(
+        "Unhealthy", "Startup probe failed: dial tcp 10.0.0.1:1228: connect: connection refused"
+    )
+    text = format_relevant_event([event], event["involvedObject"]["uid"])
+    assert text == "the server has not opened its port yet"

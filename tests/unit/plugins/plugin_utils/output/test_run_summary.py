@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import list_steps
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.reasons import get_rule
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import (
     commands,
     playbook_run,
@@ -250,7 +251,7 @@ def test_run_summary_says_nothing_about_mqtt_message_loss_if_only_a_health_check
 def test_warning_that_ansible_has_printed_is_only_named():
     result = {"warnings": ["memory_low: Add memory."], "concerns": [{"code": "b", "message": "c"}]}
     rows = summarize("upgrade", result, are_warnings_printed=True)
-    assert list_row_texts(rows, "Warning") == ["See the 1 warning above (memory_low).", "b: c"]
+    assert list_row_texts(rows, "Warning") == ["See the warning above (memory_low).", "b: c"]
 
 
 @pytest.mark.parametrize("role", ["storage", "config", "statefulset"])
@@ -270,3 +271,9 @@ def test_check_mode_without_changes_advises_no_run():
 
 def test_list_without_kept_volumes_does_not_advise_recover():
     assert list_playbooks(summarize("backup", {"listed": ["backup 1"], "kept_volumes": []})) == ["backup"]
+
+
+def test_check_mode_without_changes_advises_to_finish_an_unfinished_update():
+    result = {"changed": False, "warnings": ["revisions_differ: An update is unfinished."]}
+    (advice,) = list_row_texts(summarize("deploy", result, check_mode=True), "Next")
+    assert advice == get_rule("revisions_differ").hint.replace("``", "")
