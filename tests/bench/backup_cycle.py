@@ -33,6 +33,7 @@ from tests.real.support.broker import POD, ManagedBroker
 MAX_RESTIC_RATIOS = {
     "the second restic backup of a new cluster": 0.6,
     "the clients' outage while it is restored in place": 0.5,
+    "that restore": 0.65,
     "its restore after the loss of the namespace, until MQTT works": 0.6,
 }
 MAX_GAP_SECONDS = 3
@@ -82,9 +83,11 @@ def _time_restic_cycle(
         backup_seconds, backup = _time_verified_backup(cluster, pc_backup_method="restic", **variables)
         by_hand = _time_restic_by_hand(cluster, f"{repository}-by-hand") if times_restic else ()
         confirmed = {"pc_backup_id": backup["id"], "pc_confirm_backup": backup["id"], "pc_confirm": NAME}
+        start = time.monotonic()
         outage_seconds = time_outage(
             cluster, lambda: cluster.play_successfully("restore", quick=False, **confirmed, **variables)
         )
+        restore_seconds = time.monotonic() - start
 
         delete_namespace(namespace)
         kubectl("create", "namespace", namespace)
@@ -92,7 +95,7 @@ def _time_restic_cycle(
         start = time.monotonic()
         cluster.play_successfully("restore", quick=False, **confirmed, **variables)
         assert_messages_kept(ManagedBroker(cluster))
-        seconds = [backup_seconds, outage_seconds, time.monotonic() - start, *by_hand]
+        seconds = [backup_seconds, outage_seconds, restore_seconds, time.monotonic() - start, *by_hand]
     print(f"{namespace}: {', '.join(f'{each:.1f} s' for each in seconds)}", flush=True)
     return seconds
 
