@@ -14,11 +14,12 @@ from collections.abc import Iterator
 from tests.bench.deploy import DEPLOY_PLAYBOOK, PROBES, REFERENCE_V0_4_IMAGE, RESOURCES, delete_namespace
 from tests.bench.process_cost import measure_command
 from tests.bench.report import report_ratio
+from tests.bench.side_by_side import BASELINE
 from tests.integration.support.cluster import COLLECTION
 from tests.integration.support.playbooks import releases
 
 MAX_STATUS_RATIO, MAX_UNCHANGED_DEPLOY_RATIO = 4.0, 6.5
-MAX_RELEASE_RATIO = 1.2
+MAX_RELEASE_RATIO = 1.0
 BASELINE_PLAY = {
     "hosts": "localhost",
     "connection": "local",
@@ -32,21 +33,19 @@ MEMBER_VARIABLES = {
     "pc_resources": RESOURCES,
     "pc_storage_size": "1Gi",
 }
-# Release 0.6.0 would refuse to manage the encrypted StorageClass that this release has created.
-EARLIER_VARIABLES = MEMBER_VARIABLES | {"pc_storage_class_managed": False}
 
 
 def measure(namespace: str, rounds: int) -> Iterator[bool]:
-    """Compare both playbooks with Ansible's start-up and with release 0.6.0, which has its own cluster."""
+    """Compare both playbooks with Ansible's start-up and with the last release, which has its own cluster."""
     earlier_namespace = f"{namespace}-earlier"
     with tempfile.TemporaryDirectory() as folder:
         playbook = pathlib.Path(folder, "baseline.yml")
         playbook.write_text(json.dumps([BASELINE_PLAY]))
-        earlier_env = os.environ | releases.install_release(releases.SEVENTH, pathlib.Path(folder))
+        earlier_env = os.environ | releases.install_release(releases.EIGHTH, pathlib.Path(folder))
         runs = [
             (("ansible-playbook", str(playbook)), None),
-            *((command, None) for command in _build_commands(namespace, MEMBER_VARIABLES)),
-            *((command, earlier_env) for command in _build_commands(earlier_namespace, EARLIER_VARIABLES)),
+            *((command, None) for command in _build_commands(namespace)),
+            *((command, earlier_env) for command in _build_commands(earlier_namespace)),
         ]
         try:  # the first round creates the clusters, and lets Python write its byte code
             samples = [
@@ -65,13 +64,13 @@ def measure(namespace: str, rounds: int) -> Iterator[bool]:
     ):
         subject = f"processor time of {name}"
         yield report_ratio(subject, seconds, baseline, "one debug task", limit)
-        yield report_ratio(subject, seconds, earlier_seconds, "release 0.6.0", MAX_RELEASE_RATIO)
+        yield report_ratio(subject, seconds, earlier_seconds, BASELINE, MAX_RELEASE_RATIO)
 
 
-def _build_commands(namespace: str, variables: object) -> tuple[tuple[str, ...], tuple[str, ...]]:
+def _build_commands(namespace: str) -> tuple[tuple[str, ...], tuple[str, ...]]:
     """Return the commands of ``deploy`` and of ``status``."""
     in_namespace = ("-e", f"pc_namespace={namespace}")
     return (
-        ("ansible-playbook", DEPLOY_PLAYBOOK, *in_namespace, "-e", json.dumps(variables)),
+        ("ansible-playbook", DEPLOY_PLAYBOOK, *in_namespace, "-e", json.dumps(MEMBER_VARIABLES)),
         ("ansible-playbook", f"{COLLECTION}.status", *in_namespace),
     )
