@@ -1139,6 +1139,7 @@ releases:
       - A subscriber that vanished with an unacknowledged message lost that message
         if another subscriber had just vanished, if it returned after 15 to 21 seconds,
         or if thousands of clients or topics were affected.
+      - Check mode no longer reports that no action is needed while an update is unfinished.
       - A summary no longer suggests a second command because a hint's sentence has
         a word such as "broker".
       - A test server, restic or rclone that crashes is reported with its signal and
