@@ -36,6 +36,7 @@ from tests.integration.support.playbooks.releases import (
     FIFTH,
     FIRST,
     FOURTH,
+    NINTH,
     SECOND,
     SEVENTH,
     SIXTH,
@@ -77,8 +78,8 @@ def test_cluster_and_its_backup_are_outdated_until_the_layout_is_recorded(releas
     assert layout.get_layout(export_object(converted, "StatefulSet", "apps/v1")) == layout.LAYOUT
 
 
-@pytest.mark.parametrize("release", [EIGHTH, f"{EIGHTH}/v0_4"])
-def test_cluster_of_release_0_7_0_has_the_first_recorded_layout(release):
+@pytest.mark.parametrize("release", [EIGHTH, f"{EIGHTH}/v0_4", NINTH, f"{NINTH}/v0_4"])
+def test_cluster_of_release_0_7_0_or_later_has_the_first_recorded_layout(release):
     assert layout.get_layout(load_statefulset(release)) == 1
 
 

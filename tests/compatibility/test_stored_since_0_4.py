@@ -28,10 +28,10 @@ from tests.compatibility.recordings import (
     load_newest_receipt,
     read_keys,
 )
-from tests.integration.support.playbooks.releases import EIGHTH, FIFTH, SEVENTH, SIXTH
+from tests.integration.support.playbooks.releases import EIGHTH, FIFTH, NINTH, SEVENTH, SIXTH
 
-RECORDINGS = [f"{commit}/v0_4" for commit in (FIFTH, SIXTH, SEVENTH, EIGHTH)]
-RELEASE_0_4, RELEASE_0_5, RELEASE_0_6, RELEASE_0_7 = RECORDINGS
+RECORDINGS = [f"{commit}/v0_4" for commit in (FIFTH, SIXTH, SEVENTH, EIGHTH, NINTH)]
+RELEASE_0_4, RELEASE_0_5, RELEASE_0_6, RELEASE_0_7, RELEASE_0_8 = RECORDINGS
 each_release = pytest.mark.parametrize("release", RECORDINGS)
 
 
@@ -63,13 +63,13 @@ def test_volume_size_read_from_a_stored_broker_is_the_new_size_after_an_expansio
 
 @pytest.mark.parametrize(
     "release, copies",
-    [(RELEASE_0_4, [1, 2, 3]), (RELEASE_0_5, [1, 2, 3]), (RELEASE_0_6, [3, 3, 3]), (RELEASE_0_7, [3, 3, 3])],
+    [(each, [1, 2, 3] if each in (RELEASE_0_4, RELEASE_0_5) else [3, 3, 3]) for each in RECORDINGS],
 )
 def test_backup_manifest_loads_with_every_volume_and_the_broker_service_settings(release, copies):
     manifest, _row = load_manifest(release, "backup")
     sources = [manifest.find_volume_for_member(each).source.ordinal for each in (1, 2, 3, 101)]
     assert sources == [*copies, 101]
-    assert bool(manifest.session_cutoff) is (release in (RELEASE_0_6, RELEASE_0_7))
+    assert bool(manifest.session_cutoff) is (release in (RELEASE_0_6, RELEASE_0_7, RELEASE_0_8))
     assert manifests.read_broker_settings(manifest) == read_settings(release)
 
 

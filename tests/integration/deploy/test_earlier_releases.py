@@ -25,7 +25,7 @@ pytestmark = pytest.mark.long
 WITHOUT_AGENT = (releases.THIRD, releases.FOURTH, releases.FIFTH, releases.SIXTH, releases.SEVENTH)
 
 
-@pytest.mark.parametrize("release", [*WITHOUT_AGENT, releases.EIGHTH])
+@pytest.mark.parametrize("release", [*WITHOUT_AGENT, releases.EIGHTH, releases.NINTH])
 def test_cluster_and_backup_of_an_earlier_release_allow_deploy_restore_upgrade_and_destroy(
     cluster, release, tmp_path
 ):

@@ -11,7 +11,7 @@ ROOT = pathlib.Path(__file__).parents[4]
 RELEASES = ROOT / "tests/compatibility/releases"  # what each release has stored
 FIRST, SECOND, THIRD = "a44cf7e2", "eb03803c", "92c95649"  # 0.1.0 twice, and 0.2.0
 FOURTH, FIFTH, SIXTH, SEVENTH = "75543001", "5c305314", "a47eda2e", "f7f5402d"  # 0.3.0 to 0.6.0
-EIGHTH = "a99eb6f3"  # 0.7.0
+EIGHTH, NINTH = "a99eb6f3", "6bf3d69f"  # 0.7.0 and 0.8.0
 SINGLE_VOLUME_BACKUP_COMMIT = SECOND
 
 
