@@ -47,9 +47,10 @@ def read_keys(release, new_first_line=b""):
     ).keys
 
 
-def load_newest_receipt(release, step):
+def load_newest_receipt(release, step, of_broker=False):
     receipts = load(release, step, "ConfigMap", "-receipts")[-1]["data"]
-    return model.build_operation_report(parse_stored_receipt(receipts[max(receipts)]))
+    newest = max(name for name in receipts if name.endswith("-broker.json") == of_broker)
+    return model.build_operation_report(parse_stored_receipt(receipts[newest]))
 
 
 def read_schema(release, step):

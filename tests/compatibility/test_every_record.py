@@ -27,6 +27,7 @@ ALL_RELEASES = sorted(folder.name for folder in RELEASES.iterdir())
 each_release = pytest.mark.parametrize("release", ALL_RELEASES)
 TYPES_BY_ANNOTATION = {
     "asleep": state_annotations.HibernationRecord,
+    "broker-stopped": annotations.BrokerStop,
     "claims": annotations.PvcBindings,
     "closed": annotations.SavedPdbLimit,
     "data": annotations.DataAnnotation,

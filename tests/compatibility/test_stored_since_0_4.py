@@ -100,6 +100,11 @@ def test_restore_journals_have_valid_signatures_and_the_last_lists_all_4_volumes
     assert (receipt.kind, receipt.state) == ("restore", "done")
 
 
+def test_receipt_of_the_brokers_restart_in_release_0_8_0_loads():
+    receipt = load_newest_receipt(RELEASE_0_8, "restore", of_broker=True)
+    assert (receipt.kind, receipt.state) == ("broker", "done")
+
+
 @each_release
 def test_unfinished_member_replacement_loads_with_the_consent_to_discard_messages(release):
     versions = map(annotations_of, load(release, "replace", "StatefulSet", NAME))

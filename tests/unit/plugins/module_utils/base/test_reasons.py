@@ -79,7 +79,7 @@ CODES = {
 }
 # Operation -> the codes for which it logs no "waiting" line.
 QUIET = {
-    "expand": "not_stable resize_pending resize_failed",
+    "expand": "not_stable resize_pending resize_failed set_not_observed",
     "replace": "not_stable not_caught_up",
     "restore": "claim_terminating claim_pending unknown_fact",
     "upgrade": "not_stable",
