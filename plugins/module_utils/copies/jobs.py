@@ -106,9 +106,7 @@ class DataMoverTask(t.NamedTuple):
     password_key: str = ""  # the key of the backup Secret that restic uses in place of RESTIC_PASSWORD
     is_optional: bool = False  # as one of a pod's last steps, it may fail without failing the earlier ones
     joins_previous: bool = False  # as one of a pod's last steps, it may run together with the step before it
-    tests_repository: bool = (
-        False  # the step is ended if the repository does not work before its first progress
-    )
+    tests_repository: bool = False  # until the step shows progress, a repository that fails ends it
     # The remaining fields are set by ``combine_steps``.
     earlier_steps: tuple[DataMoverTask, ...] = ()  # the other containers of this task's pod
     name_suffix: str = ""  # of the container and its cache, if an earlier step runs the same program

@@ -18,7 +18,7 @@ from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.members.login import apply_secret
 from tests.integration.support.services.monitoring import install_operator_crds
 from tests.integration.support.services.s3 import S3
-from tests.integration.trial.test_offline import APART
+from tests.integration.trial.support import format_faulty_image_name
 from tests.real.support.broker import ManagedBroker
 from tools.environment import COLLECTION, ROOT
 
@@ -148,7 +148,7 @@ def test_examples_of_the_update_modules(examples):
 
 
 def test_example_of_pc_offline_upgrade_reaches_an_image_that_cannot_run_beside_the_current_one(examples):
-    assert examples.run("pc_offline_upgrade", next_image=APART)["state"] == "done"
+    assert examples.run("pc_offline_upgrade", next_image=format_faulty_image_name("apart"))["state"] == "done"
 
 
 def test_examples_of_the_member_modules(examples):

@@ -12,7 +12,6 @@ import pathlib
 import pytest
 
 from tests.integration.broker.conftest import members
-from tests.integration.playbooks.test_output import read_summary
 
 __all__ = ["members"]
 
@@ -43,7 +42,7 @@ def test_ten_everyday_runs_end_with_the_stored_summaries(members):
     for playbook, flags, variables in RUNS:
         output = members.play_successfully(playbook, *flags, **variables).output
         assert not list_repeated_warnings(output), output
-        rows += f"Summary of {read_summary(output)}".partition("\nok: ")[0].splitlines()
+        rows += output[output.index("Summary of ") :].partition("\nok: ")[0].splitlines()
 
     stored = pathlib.Path(__file__).with_name("everyday_output.txt").read_text()
     patterns = [line for line in stored.splitlines() if line and not line.startswith("#")]

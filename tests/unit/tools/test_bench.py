@@ -68,7 +68,7 @@ def test_record_comparison_benchmark_is_judged_by_how_its_time_grows_and_not_by_
     assert record_comparison.measure("ns", len(records)) is passes
 
 
-@pytest.mark.parametrize("earlier_seconds, is_as_fast", [(4.5, True), (3, False)])
+@pytest.mark.parametrize("earlier_seconds, is_as_fast", [(5, True), (4.5, False)])
 def test_status_and_deploy_each_have_two_targets_for_processor_time(
     monkeypatch: pytest.MonkeyPatch, earlier_seconds: float, is_as_fast: bool
 ) -> None:
