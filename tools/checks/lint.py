@@ -8,7 +8,7 @@ import subprocess
 import sys
 import time
 
-from tools.environment import COLLECTION, ROOT, ensure_collections_folder
+from tools.environment import COLLECTION, ROOT, ensure_collections_folder, list_checkout_files
 from tools.support.progress import log_progress
 
 # Plugins import each other by their collection's name, so mypy runs in the collections folder.
@@ -33,7 +33,8 @@ LINTERS: list[tuple[str, list[str], str]] = [
         [sys.executable, "-m", "tools.checks.ansible_lint", "--offline", "--profile", "production", "-q"],
         str(ROOT),
     ),
-    ("reuse", ["reuse", "lint", "--quiet"], str(ROOT)),
+    # "reuse lint" would fail on the byte code that unit tests write while it runs.
+    ("reuse", ["reuse", "lint-file", *list_checkout_files()], str(ROOT)),
     ("changelog fragments", ["antsibull-changelog", "lint"], str(ROOT)),
 ]
 
