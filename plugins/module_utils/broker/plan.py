@@ -177,8 +177,13 @@ def _dry_run_service_patch(kube: Kube, desired: Object, current: Object) -> Obje
     return ObjectChange(desired, current, planned, needs_apply=False)
 
 
-def dry_run_object(kube: Kube, desired: Object, cluster_name: str, adopt: bool) -> ObjectChange:
-    """Return the change to one of the broker's objects, or raise Refused if the object is another tool's."""
+def dry_run_object(
+    kube: Kube, desired: Object, cluster_name: str, adopt: bool, is_for_clients: bool = False
+) -> ObjectChange:
+    """Return the change to one of the broker's objects, or raise Refused if the object is another tool's.
+
+    :param is_for_clients: the object is a clients' Service, with all the labels and annotations to keep.
+    """
     kind, metadata = desired["kind"], desired["metadata"]
     current = kube.get(kind, metadata["name"], metadata["namespace"])
     if current is None:
@@ -191,7 +196,7 @@ def dry_run_object(kube: Kube, desired: Object, cluster_name: str, adopt: bool) 
             "If that object belongs to this cluster's broker, run the ``broker`` playbook with"
             " ``pc_adopt=true`` to let the playbook manage the object.",
         )
-    if kind == "Service" and "ports" in desired["spec"]:
+    if is_for_clients:
         return _dry_run_service_patch(kube, desired, current)
     if kind == "StatefulSet":
         # This field is immutable. The playbooks build the PVC from the volume, so any size and class binds.

@@ -86,6 +86,8 @@ def test_second_run_with_labels_and_annotations_changes_nothing(members):
     for playbook in ("deploy", "broker"):
         members.play_successfully(playbook, **variables)
     assert members.get("service", "broker-member-101")["metadata"]["labels"]["team"] == "plant"
+    added_by_gke = 'cloud.google.com/neg={"ingress":true}'
+    kubectl("annotate", "service", "broker-member-101", added_by_gke, "-n", members.namespace)
     for playbook in ("broker", "deploy"):
         run = members.play_successfully(playbook, **variables)
         assert run.changed == 0, run.output

@@ -74,7 +74,7 @@ class ServicePlan(t.NamedTuple):
         kube = members.mqtt.kube
         apply_changes(kube, self.changes, force=True)
         if self.with_node_ports:
-            change = dry_run_object(kube, self.with_node_ports, members.spec.name, adopt=False)
+            change = dry_run_object(kube, self.with_node_ports, members.spec.name, False, is_for_clients=True)
             apply_changes(kube, [change], force=True)
         if self.obsolete:
             kube.delete({**self.obsolete, "kind": "Service"})
@@ -134,7 +134,7 @@ def plan_services(members: Members, settings: BrokerSettings, adopt: bool = Fals
             _build_internal(kube, builder, name, named, external_name),
         ]
         with_node_ports = None if services[-2] == main else main
-    changes = [dry_run_object(kube, each, members.spec.name, adopt) for each in services]
+    changes = [dry_run_object(kube, each, members.spec.name, adopt, is_for_clients=True) for each in services]
     obsolete = None if external_name else external
     return ServicePlan(settings, internal_name, external_name, changes, obsolete, with_node_ports)
 
