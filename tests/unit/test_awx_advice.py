@@ -78,12 +78,8 @@ def is_accepted(question: Object, value: str) -> bool:
 
 def list_advised_runs() -> list[tuple[str, str, str]]:
     """Return the playbook, variable and value of each command that a summary can build from a message."""
-    runs = set()
-    for text in TEXTS:
-        for command in commands.build_commands(list_steps(text), commands.ClusterArguments({}), "none"):
-            for playbook in re.findall(rf"^ansible-playbook {commands.COLLECTION}\.(\w+)", command):
-                runs |= {(playbook, *setting) for setting in re.findall(r"(pc_\w+)=(\S+)", command)}
-    return sorted(runs)
+    steps = [step for text in TEXTS for step in list_steps(text) if step.playbook]
+    return sorted({(step.playbook, *setting) for step in steps for setting in step.settings.items()})
 
 
 def find_choices(variable: str) -> set[str]:

@@ -70,6 +70,10 @@ class ExtraSteps(t.NamedTuple):
     store: DataMoverTask
     read_back: DataMoverTask
 
+    def is_cause_of(self, error: str) -> bool:
+        """Return whether the kubelet's error is about a volume that only these steps mount."""
+        return any(f'"{volume["name"]}"' in error for volume in self.store.extra_volumes)
+
 
 class CopySource(t.NamedTuple):
     """The PVC that a backup method reads to store one member's volume."""

@@ -3,7 +3,8 @@
 
 """The steps that a hint marks as code, as data from which a summary builds commands. Pure.
 
-Only the markup counts, so neither a hint's wording nor text from the cluster can become a command.
+Only the markup counts, so a hint's wording can change freely. A hint may quote text from the cluster, so a
+step never has shell syntax and never selects another cluster.
 """
 
 from __future__ import annotations

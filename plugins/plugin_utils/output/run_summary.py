@@ -56,7 +56,7 @@ def build_summary_rows(run: PlaybookRun) -> list[SummaryRow]:
     failure = results[-1] if results[-1].get("failed") else None
     warnings = list(dict.fromkeys(text for result in results for text in _list_warnings(result)))
 
-    rows = _describe_failure(failure, results) if failure else _describe_success(run, results)
+    rows = _describe_failure(failure, results) if failure else _describe_success(run, warnings)
     rows += [SummaryRow("Note", note) for note in run.notes if note]
     rows.append(SummaryRow("Duration", f"{run.duration_seconds:.1f} s"))
     counts = _list_failed_write_counts(run)
@@ -98,7 +98,8 @@ def format_row(row: SummaryRow) -> str:
     return f"  {label:<10} {row.text}"
 
 
-def _describe_success(run: PlaybookRun, results: Sequence[Result]) -> list[SummaryRow]:
+def _describe_success(run: PlaybookRun, warnings: Sequence[str]) -> list[SummaryRow]:
+    results = run.completed_results
     last = results[-1]
     if run.check_mode and run.operation not in READ_ONLY:
         outcome = "check mode, nothing was changed"
@@ -107,7 +108,7 @@ def _describe_success(run: PlaybookRun, results: Sequence[Result]) -> list[Summa
     elif last.get("state") == "planned":
         outcome = "planned, nothing was changed"
     else:
-        state = _describe_end(run, results)
+        state = _describe_end(run, warnings)
         outcome = f"{state}, {'changed' if has_changed(results) else 'nothing was changed'}"
 
     rows = [SummaryRow("Result", outcome)]
@@ -124,12 +125,12 @@ def _describe_success(run: PlaybookRun, results: Sequence[Result]) -> list[Summa
     ]
 
 
-def _describe_end(run: PlaybookRun, results: Sequence[Result]) -> str:
+def _describe_end(run: PlaybookRun, warnings: Sequence[str]) -> str:
     """Return how a successful run has left the release of members and broker."""
-    state = find_last_state(results)
+    state = find_last_state(run.completed_results)
     if state in ("canary", "paused", "rolled_back"):
         return state
-    codes = {text.partition(":")[0] for result in results for text in _list_warnings(result)}
+    codes = {text.partition(":")[0] for text in warnings}
     if run.operation in RELEASE_OPERATIONS and (state == "unfinished" or "revisions_differ" in codes):
         return "update unfinished"
     return (

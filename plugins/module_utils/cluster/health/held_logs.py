@@ -87,8 +87,8 @@ def describe_for_plan(observation: Observation) -> list[str]:
         )
     if not notes:
         notes.append(
-            "That limit applies to this run, because the cluster is too new to show that its log hold works."
-            " After a few hundred more raft writes, the limit no longer applies."
+            "The write rate limit applies to this run, because the cluster is too new to show that its log"
+            " hold works. After a few hundred more raft writes, the limit no longer applies."
         )
     return notes
 

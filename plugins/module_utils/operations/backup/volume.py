@@ -234,7 +234,8 @@ class VolumeCopy:
                 return run.store_copy(combined, self.previous_bytes)
             except Refused as error:
                 is_rejected = FAILED_CREATE_REASON in str(error) and not is_quota_error(error)
-                if error.reason not in SEPARATE_PODS_CODES and not is_rejected:
+                is_about_extra = self.extra_steps and self.extra_steps.is_cause_of(str(error))
+                if not (error.reason in SEPARATE_PODS_CODES or is_rejected or is_about_extra):
                     raise
             run.runner.delete_job_and_wait(run.ref.object_name("store"))
         run.storage.open()

@@ -10,6 +10,7 @@ from datetime import datetime
 
 from ...base.compat import UTC
 from ...base.reasons import get_rule
+from ...k8s.kubectl_commands import strip_backticks
 from ...records.receipts import NOT_READ_BACK
 from .model import BackupSummary, MemberRestart, OperationReport
 from .phases import LeadershipPeriod
@@ -163,7 +164,7 @@ def _format_non_rolling_operation_result(operation: OperationReport) -> str:
 
 def get_hint_for_reason_code(code: str) -> str:
     """Return the hint for a reason code as plain text, or "" if the code has no hint."""
-    return get_rule(code).hint.replace("``", "")
+    return strip_backticks(get_rule(code).hint)
 
 
 def list_key_metrics(operation: OperationReport) -> list[tuple[str, str]]:

@@ -16,6 +16,7 @@ from ...engine.clients.broker_lookup import BrokerLookup
 from ...engine.clients.model import NoBrokerRegistered
 from ...engine.clients.probe import ClientProbe
 from ...engine.context import ModuleContext
+from ...k8s.kubectl_commands import strip_backticks
 from ...server.shards import has_message_storage
 from . import client_rules
 from .client_rules import NO_CLIENT_WAIT, ClientCheck
@@ -73,7 +74,7 @@ class ClientGate:
             probe.stop()
             self._probe, self._skip_reason = None, status.problem
             if not isinstance(status.failure, NoBrokerRegistered):
-                hint = get_rule("clients_not_measured").hint.replace("``", "")
+                hint = strip_backticks(get_rule("clients_not_measured").hint)
                 self._warn_not_measured(
                     f"The effect on MQTT clients is not measured. {status.problem} {hint}"
                 )

@@ -11,7 +11,6 @@ import subprocess
 from tests.integration.support.cluster import Cluster, Object, PlaybookResult
 
 OFFERED_COMMAND = re.compile(r"^ +(ansible-playbook \S+\.(\w+) .*)$", re.MULTILINE)
-SETTING = re.compile(r"\b(pc_\w+)=([^\s`);,]*[^\s`);,.:])")
 
 
 def follow_hint(
@@ -28,7 +27,7 @@ def follow_hint(
         subprocess.run(["/bin/sh", "-c", command], check=True, capture_output=True, timeout=60)
 
     named_playbook = next((step["playbook"] for step in steps if step["playbook"]), "")
-    settings = dict(SETTING.findall(hint))
+    settings = {name: value for step in steps for name, value in step["settings"].items()}
     assert commands or named_playbook or settings, f"the hint has no command, playbook or variable: {hint}"
     return cluster.play(named_playbook or playbook, *flags, **{**variables, **settings})
 
