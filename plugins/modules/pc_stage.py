@@ -143,6 +143,11 @@ options:
     description: Seconds to wait for the image pulls of O(bring_image).
     type: int
     default: 300
+  canary:
+    description: Whether the plan ends after the first member, as an update with C(to=canary) does.
+    type: bool
+    default: false
+    version_added: 0.8.0
   keep_lease:
     description:
       - Whether to keep the cluster's Lease for a M(robustmq.placement_center.pc_partition_step) task that
@@ -248,6 +253,7 @@ SPEC: dict[str, t.Any] = {
     "bring_image": {"type": "bool", "default": True},
     "image_timeout": {"type": "int", "default": 300},
     "defer_offline": {"type": "bool", "default": False},
+    "canary": {"type": "bool", "default": False},
     "keep_lease": {"type": "bool", "default": False},
     **MAX_LAG_SPEC,
     "min_free_percent": {"type": "int", "default": 0},

@@ -98,6 +98,7 @@ class ModuleOptions:
     broker_size: str | None = None
     ca: str | None = None
     ca_cert: str | None = None
+    canary: bool = False
     checks: Sequence[Object] = ()
     client: str | None = None
     client_cert: str | None = None

@@ -28,6 +28,7 @@
         env: "{{ upgrade_env | default(omit, true) }}"
         # Only a partition keeps evicted pods off the canary's revision.
         order: "{{ 'ordinal' if upgrade_order | robustmq.placement_center.canonical('order') == 'auto' and upgrade_partitioned else upgrade_order }}"
+        canary: "{{ upgrade_partitioned }}"
         defer_offline: "{{ not upgrade_partitioned }}"  # an offline upgrade has no canary
         keep_lease: true  # no other operation may start before the members run the staged template
         # make reference writes the remaining options of pc_stage.

@@ -119,6 +119,7 @@ def build_rollout_plan(
     costs: RestartCosts,
     client_impact_warning: str = "",
     restart_ordinals: Sequence[int] | None = None,
+    is_canary: bool = False,
 ) -> dict[str, t.Any]:
     """Return the plan of a rolling update.
 
@@ -127,12 +128,15 @@ def build_rollout_plan(
 
     :param client_impact_warning: a note on how a restart stalls clients; empty if it does not.
     :param restart_ordinals: the members to restart. None means all members.
+    :param is_canary: the update pauses after its first member.
     """
     leader_by_group = _get_leader_ordinals(observation, health)
     orders = list_restart_orders(
         [member.ordinal for member in observation.members] if restart_ordinals is None else restart_ordinals,
         leader_by_group,
     )
+    if is_canary:
+        orders = {name: ordinals[:1] for name, ordinals in orders.items()}
 
     forecasts = {}
     for name, ordinals in orders.items():

@@ -303,7 +303,8 @@ def _build_plan(
         observation = replace(observation, sts=replace(observation.sts, has_log_hold=False))
     image, warning = container["image"], forecast_client_stall(ctx, observation)
     if not checks.must_repair_first(observation, health):
-        return build_rollout_plan(observation, health, image, order, costs, warning)
+        is_canary = ctx.options.canary
+        return build_rollout_plan(observation, health, image, order, costs, warning, is_canary=is_canary)
     # The order leader_last uses the strategy OnDelete, which lets any member get the new template first.
     plan = build_rollout_plan(observation, health, image, "leader_last", costs, warning)
     return repair.put_stopped_members_first(plan, observation)

@@ -23,7 +23,7 @@ from hypothesis import strategies as st
 
 from tests.support.messages import mentions
 
-from ...cluster.test_evaluation import LIMITS, build_cluster_observation
+from ...cluster.test_evaluation import LIMITS, build_cluster_observation, build_three_members
 
 SHORT_TIMEOUTS, REAL_TIMEOUTS, OLDEST_TIMEOUTS = (1000, 2000), (10000, 20000), (299, 300)
 
@@ -145,6 +145,15 @@ def test_printed_rollout_plan_has_lines_for_the_restarts_then_the_forecast_then_
         ),
         "note: it rains",
     ]
+
+
+def test_plan_of_a_canary_lists_and_forecasts_only_the_first_restart() -> None:
+    observed = build_three_members()
+    arguments = observed, evaluate_health(observed, LIMITS), "img:2", "ordinal"
+    costs = RestartCosts(2200, OLDEST_TIMEOUTS)
+    whole, canary = (build_rollout_plan(*arguments, costs, is_canary=each) for each in (False, True))
+    assert len(whole["members"]) == 3 and canary["members"] == whole["members"][:1]
+    assert canary["forecast"]["ordinal"]["order"] == [whole["members"][0]["ordinal"]]
 
 
 def test_rollout_plan_reports_how_long_a_restarted_member_may_be_cut_off() -> None:
