@@ -1140,6 +1140,9 @@ releases:
         if another subscriber had just vanished, if it returned after 15 to 21 seconds,
         or if thousands of clients or topics were affected.
       - Check mode no longer reports that no action is needed while an update is unfinished.
+      - The plan of a canary lists only the restart that the run makes.
+      - broker - a run no longer removes ``pc_labels`` and a cloud's annotations from
+        the Service ``NAME-broker-member-101``.
       - A summary no longer suggests a second command because a hint's sentence has
         a word such as "broker".
       - A test server, restic or rclone that crashes is reported with its signal and
@@ -1187,7 +1190,8 @@ releases:
       - A restore in place starts the broker once instead of twice, while it watches
         the members, so clients return sooner.
       - A summary does not repeat the warnings that Ansible has printed, and does
-        not advise a role that the play runs anyway.
+        not advise a role that the play runs anyway. In a play with the role ``statefulset``,
+        the roles ``storage`` and ``config`` print one only if there is a problem.
       - Every restart of the broker has a receipt with its images, its cause and the
         clients' outage. Every receipt names the Kubernetes user. ``history`` lists
         the receipts.

@@ -18,15 +18,13 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.robustmq.placement_center.plugins.action import pc_variables
 from ansible_collections.robustmq.placement_center.plugins.action.pc_health import COLOURS
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import strip_backticks
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.redact import (
     Redactor,
     sanitize_line,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.option_spelling import (
     normalize_option,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
-    strip_backticks,
 )
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.launch import (
     module_start,

@@ -109,7 +109,8 @@ class ActionModule(ActionBase):
             )
         )
         # Another host's failure can cut this host's role short, and the results would not show that.
-        if not (self._task.any_errors_fatal and len(variables.get("ansible_play_batch") or ()) > 1):
+        may_be_cut_short = self._task.any_errors_fatal and len(variables.get("ansible_play_batch") or ()) > 1
+        if not may_be_cut_short and run_summary.is_worth_showing(run):
             title = subject if is_fleet else f"{subject} (host {host})"
             terminal.print_summary(title, run_summary.build_summary_rows(run))
             result_file.save_failure(run)

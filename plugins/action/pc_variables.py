@@ -20,10 +20,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.base.err
     Refused,
     raise_first,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import strip_backticks
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.spelling.sizes import check_sizes
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
-    strip_backticks,
-)
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import ansible_compat
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import (
     commands,

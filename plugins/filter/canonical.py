@@ -45,11 +45,9 @@ from collections.abc import Callable, Mapping, Sequence
 
 from ansible.errors import AnsibleFilterError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import strip_backticks
 from ansible_collections.robustmq.placement_center.plugins.module_utils.engine.option_spelling import (
     normalize_option,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
-    strip_backticks,
 )
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.ansible_compat import (
     decrypt,

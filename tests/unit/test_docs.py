@@ -12,14 +12,12 @@ import re
 
 import pytest
 import yaml
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import strip_backticks
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.health import (
     evaluation,
     report,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
-    strip_backticks,
-)
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import checks as checking
 
 from tests.support.documented import PAGES, ROOT, RST, find_playbook_commands

@@ -13,6 +13,8 @@ import re
 import typing as t
 from collections.abc import Mapping
 
+T = t.TypeVar("T")
+
 PLAYBOOKS = (
     "broker",
     *("backup", "deploy", "destroy", "drain", "drill", "evidence", "expand", "fence", "gather", "hibernate"),
@@ -35,6 +37,18 @@ class Step(t.NamedTuple):
     playbook: str = ""  # empty for the playbook that is running
     settings: Mapping[str, str] = {}
     kubectl: str = ""
+
+
+def strip_backticks(value: T) -> T:
+    """Return the value with the backticks of the markup removed from all its strings."""
+    stripped: t.Any = value
+    if isinstance(value, dict):
+        stripped = {key: strip_backticks(inner) for key, inner in value.items()}
+    elif isinstance(value, (list, tuple)):
+        stripped = [strip_backticks(inner) for inner in value]
+    elif isinstance(value, str):
+        stripped = LITERAL.sub(r"\1", value)
+    return t.cast(T, stripped)
 
 
 def list_steps(hint: str) -> list[Step]:

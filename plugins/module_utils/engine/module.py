@@ -14,7 +14,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 from ..base.aliases import PROGRESS_FILE_VARIABLE, Options
 from ..base.errors import BadInput, PcError, Refused, raise_first
-from ..base.hint_steps import list_steps
+from ..base.hint_steps import list_steps, strip_backticks
 from ..base.options import ModuleOptions
 from ..base.reasons import get_hint
 from ..base.redact import Redactor, redact_url, sanitize_line, sanitize_result
@@ -144,10 +144,7 @@ def reject_negative_numbers(spec: Mapping[str, t.Any], params: Mapping[str, t.An
 
 
 def _strip_message_markup(result: dict[str, t.Any]) -> dict[str, t.Any]:
-    return {
-        key: kubectl_commands.strip_backticks(value) if key in MESSAGE_KEYS else value
-        for key, value in result.items()
-    }
+    return {key: strip_backticks(value) if key in MESSAGE_KEYS else value for key, value in result.items()}
 
 
 def _hide_secrets_in_messages(result: dict[str, t.Any]) -> dict[str, t.Any]:
@@ -227,7 +224,7 @@ def run(
     else:
         for text in result.pop("warnings", ()):
             warning = kubectl_commands.add_kubectl_flags(sanitize_line(text), kubectl)
-            module.warn(kubectl_commands.strip_backticks(warning))
+            module.warn(strip_backticks(warning))
         module.exit_json(**_format_success(result, kubectl), **invocation)
 
 

@@ -13,7 +13,6 @@ from collections.abc import Iterable, Mapping
 
 from ..base.aliases import ReadOnlyDict
 from ..base.errors import PcError
-from ..base.hint_steps import LITERAL
 from ..base.redact import Redactor
 from .login import auth, kubeconfig
 
@@ -32,18 +31,6 @@ FLAG_BY_OPTION = {
     "client_key": "--client-key",
     "impersonate_user": "--as",
 }
-
-
-def strip_backticks(value: T) -> T:
-    """Return the value with the backticks of the markup removed from all its strings."""
-    stripped: t.Any = value
-    if isinstance(value, dict):
-        stripped = {key: strip_backticks(inner) for key, inner in value.items()}
-    elif isinstance(value, (list, tuple)):
-        stripped = [strip_backticks(inner) for inner in value]
-    elif isinstance(value, str):
-        stripped = LITERAL.sub(r"\1", value)
-    return t.cast(T, stripped)
 
 
 def build_kubectl_prefix(options: ReadOnlyDict, env: ReadOnlyDict) -> str:

@@ -11,11 +11,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.base.err
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import (
     Step,
     list_steps,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.base.reasons import get_rule
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
     strip_backticks,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.reasons import get_rule
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import commands
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output.playbook_run import (
     READ_ONLY,
@@ -111,7 +109,7 @@ def suggest_after_success(run: PlaybookRun, result: Result, warnings: Sequence[s
     state = result.get("state")
     if run.operation == "fleet":
         return _suggest_step_for_fleet(run, result)
-    if run.role in ROLES_BEFORE_MEMBERS and "statefulset" in run.play_roles:
+    if run.precedes_members:
         return "", []
     if run.check_mode and run.operation not in READ_ONLY:
         if has_changed(run.completed_results):

@@ -36,6 +36,11 @@ class PlaybookRun:
     are_warnings_printed: bool = False  # Ansible has shown the modules' ``warnings``, all for this host
 
     @property
+    def precedes_members(self) -> bool:
+        """Whether the role only prepares the statefulset role, which the same play runs."""
+        return self.role in ROLES_BEFORE_MEMBERS and "statefulset" in self.play_roles
+
+    @property
     def completed_results(self) -> list[Result]:
         """The results up to the first failure. Any later result is from an earlier run of the role."""
         results = []

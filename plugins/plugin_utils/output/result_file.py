@@ -12,9 +12,7 @@ import itertools
 import os
 import pathlib
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
-    strip_backticks,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import strip_backticks
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operations.schedule.command import (
     RESULT_FILE_VARIABLE,
 )

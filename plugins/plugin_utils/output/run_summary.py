@@ -50,6 +50,12 @@ class SummaryRow(t.NamedTuple):
     text: str
 
 
+def is_worth_showing(run: PlaybookRun) -> bool:
+    """Return False for a role that only prepared the play's statefulset role, and has nothing to report."""
+    has_news = any(result.get("failed") or _list_warnings(result) for result in run.completed_results)
+    return not run.precedes_members or has_news or any(run.notes) or bool(run.ambiguity)
+
+
 def build_summary_rows(run: PlaybookRun) -> list[SummaryRow]:
     """Return the rows of a playbook's final summary: result, impact, warnings and next step."""
     results = run.completed_results

@@ -16,10 +16,8 @@ from collections.abc import Iterable, Mapping
 from ansible import constants
 from ansible.utils.color import stringc
 from ansible.utils.display import Display
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import strip_backticks
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.redact import sanitize_line
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
-    strip_backticks,
-)
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.ansible_compat import (
     IS_ANSIBLE_TESTED,
     require_supported_versions,

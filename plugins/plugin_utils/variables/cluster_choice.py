@@ -9,9 +9,7 @@ import typing as t
 from collections.abc import Iterable, Mapping
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.errors import Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.kubectl_commands import (
-    strip_backticks,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import strip_backticks
 
 CLUSTER_SELECTORS = ("pc_kubeconfig", "pc_context", "pc_namespace", "pc_name")
 DEFAULT_NAMES = {"pc_namespace": "robustmq", "pc_name": "placement-center"}

@@ -9,11 +9,11 @@ from collections.abc import Iterable, Sequence
 
 from ...base.aliases import Object
 from ...base.errors import Forbidden
+from ...base.hint_steps import strip_backticks
 from ...cluster.health import sizing
 from ...cluster.model import Reason
 from ...cluster.nodes import capacity, node_search, scheduling
 from ...cluster.nodes.fit import is_pod_working
-from ...k8s.kubectl_commands import strip_backticks
 from ...k8s.lookups import has_node_autoscaler
 from ...k8s.pod_resources import Amounts
 from ...k8s.selectors import matches_selector

@@ -9,8 +9,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 
 from ...base.compat import UTC
+from ...base.hint_steps import strip_backticks
 from ...base.reasons import get_rule
-from ...k8s.kubectl_commands import strip_backticks
 from ...records.receipts import NOT_READ_BACK
 from .model import BackupSummary, MemberRestart, OperationReport
 from .phases import LeadershipPeriod

@@ -7,6 +7,7 @@ from __future__ import annotations
 import time
 import typing as t
 
+from ...base.hint_steps import strip_backticks
 from ...base.reasons import get_rule
 from ...base.run_guard import sleep
 from ...cluster.model import Health, Observation, Reason
@@ -16,7 +17,6 @@ from ...engine.clients.broker_lookup import BrokerLookup
 from ...engine.clients.model import NoBrokerRegistered
 from ...engine.clients.probe import ClientProbe
 from ...engine.context import ModuleContext
-from ...k8s.kubectl_commands import strip_backticks
 from ...server.shards import has_message_storage
 from . import client_rules
 from .client_rules import NO_CLIENT_WAIT, ClientCheck

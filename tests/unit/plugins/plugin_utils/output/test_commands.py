@@ -13,6 +13,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.base.hint_steps import (
     PLAYBOOKS,
     list_steps,
+    strip_backticks,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import kubectl_commands
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.output import commands, run_arguments
@@ -34,7 +35,7 @@ def build_target(stored=(), **typed):
 
 def test_backticks_inside_a_path_are_not_taken_for_markup():
     text = "Stored in s3:host/a``b``c. Run ``status`` (``pc_x=1``)."
-    assert kubectl_commands.strip_backticks(text) == "Stored in s3:host/a``b``c. Run status (pc_x=1)."
+    assert strip_backticks(text) == "Stored in s3:host/a``b``c. Run status (pc_x=1)."
 
 
 def derive_commands(hint, target=TARGET, current="upgrade"):

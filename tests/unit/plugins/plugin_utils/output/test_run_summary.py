@@ -263,6 +263,16 @@ def test_role_advises_no_step_that_its_play_takes_next(role):
     )
 
 
+def test_role_before_the_members_shows_a_summary_only_alone_or_with_a_problem():
+    def is_shown(result, *play_roles):
+        run = playbook_run.PlaybookRun("deploy", [result], TARGET, role="config", play_roles=play_roles)
+        return run_summary.is_worth_showing(run)
+
+    assert not is_shown({"changed": True}, "config", "statefulset")
+    assert is_shown({"changed": True}, "config")
+    assert all(is_shown(result, "statefulset") for result in ({"failed": True}, {"warnings": ["Too small."]}))
+
+
 def test_check_mode_without_changes_advises_no_run():
     assert list_row_texts(summarize("deploy", {"changed": False}, check_mode=True), "Next") == [
         "No action is needed."
