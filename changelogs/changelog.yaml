@@ -1140,6 +1140,8 @@ releases:
         if another subscriber had just vanished, if it returned after 15 to 21 seconds,
         or if thousands of clients or topics were affected.
       - Check mode no longer reports that no action is needed while an update is unfinished.
+      - In check mode, ``restart``, ``drain`` and an unfinished update report a change
+        even if the run would first wait for a stable cluster.
       - The plan of a canary lists only the restart that the run makes.
       - broker - a run no longer removes ``pc_labels`` and a cloud's annotations from
         the Service ``NAME-broker-member-101``.

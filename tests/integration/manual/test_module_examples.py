@@ -153,7 +153,8 @@ def test_example_of_pc_offline_upgrade_reaches_an_image_that_cannot_run_beside_t
 
 def test_examples_of_the_member_modules(examples):
     members = examples.cluster
-    assert examples.run("pc_restart", only=slice(None, None, 2))["changed"]  # the only node cannot be drained
+    planned = examples.run("pc_restart", only=slice(None, None, 2))  # the only node cannot be drained
+    assert planned["changed"] and planned["next_action"] == "wait"
     examples.run("pc_gather")
     assert examples.run("pc_replace_member", only=slice(2, None))["changed"]
     assert examples.run("pc_pvc_grow", {"40Gi": "2Gi"})["changed"]

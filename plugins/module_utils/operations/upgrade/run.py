@@ -47,6 +47,7 @@ from .decide import (
     Write,
     decide_action_once_stable,
     decide_next_upgrade_action,
+    has_member_to_restart,
     list_pods_to_check,
     raise_rest_partition,
     update_stability_and_progress,
@@ -197,7 +198,8 @@ class RollingUpdate(LoopOperation[UpgradeState]):
             preview["ordinal"] = action.ordinal
         if hasattr(action, "reason"):
             preview["reason"] = action.reason.code if isinstance(action.reason, Reason) else action.reason
-        return {**preview, "changed": isinstance(action, Advance)}
+        restarts_after_wait = isinstance(action, Wait) and has_member_to_restart(observation, options)
+        return {**preview, "changed": isinstance(action, Advance) or restarts_after_wait}
 
     def _observe_first(self) -> Observation:
         """Return an observation in which the pods of ``restart_plan`` count as outdated."""
