@@ -177,6 +177,14 @@ def test_upgrade_killed_just_after_its_canary_member_or_its_last_member_is_finis
     assert writer.find_lost_writes() == []
 
 
+def test_check_mode_reports_the_restarts_that_a_killed_rollback_has_left(cluster):
+    deploy_cluster(cluster)
+    assert run_upgrade(cluster, "0.4.0").exit_code == 0
+    start_and_kill(cluster, lambda _: "0.3.0" in read_member_versions(cluster), "one member", "rollback")
+    planned = cluster.play_successfully("rollback", "--check").last_result("pc_rollback")
+    assert planned["changed"] and planned["next_action"] == "step"
+
+
 def check_failed_upgrade_and_rollback_resume(cluster: Cluster) -> None:
     """Kill a failing upgrade when it stops, then kill its rollback, and assert that the rollback resumes."""
     crashing_variables: Object = {"pc_env": {"REFERENCE_FAULT": "exit_at_start"}}

@@ -21,6 +21,7 @@ from ...render import active_config, admin_credentials, settings
 from ...render.changes import iter_changed_paths
 from ..upgrade import stage, storage_format
 from ..upgrade.broker_step import continue_with_broker
+from ..upgrade.decide import has_member_to_restart
 from ..upgrade.pull import pre_pull_rollback_image
 from ..upgrade.run import RollingUpdate, build_upgrade_options, validate_timing_options
 
@@ -62,9 +63,8 @@ class Rollback(RollingUpdate):
         changes = iter_changed_paths("", current, staged.patched_statefulset["spec"]["template"])
         self.result |= {"revision": revision, "changes": sorted(changes)}
         if ctx.check_mode:
-            return Plan(
-                True, {"changed": staged.changed, "next_action": "stage" if staged.changed else "step"}
-            )
+            changed = staged.changed or has_member_to_restart(self.observer.observe(), self.options)
+            return Plan(True, {"changed": changed, "next_action": "stage" if staged.changed else "step"})
         validate_timing_options(ctx)
         return Plan(True, {}) if staged.changed else self.plan_remaining_update(self.observer.observe())
 
