@@ -54,6 +54,7 @@ BENCHMARKS: dict[str, Callable[[str, int], Iterable[bool]]] = {
     "clients-rate": side_by_side.measure_rates,
     "clients-restore": backup_cycle.measure_restic_cycle,
     "clients-backup": backup_cycle.measure_aged_backup,
+    "clients-messages": backup_cycle.measure_growth_with_messages,
     "clients-image": lambda _namespace, rounds: clients.measure_gap("image", rounds),
     "clients-config": lambda _namespace, rounds: clients.measure_gap("configuration", rounds),
     "clients-delay": lambda _namespace, rounds: clients.measure_delay(rounds),

@@ -7,6 +7,7 @@ The environment selects the server (``SERVER``), and the write-ahead files of an
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import os
 import pathlib
@@ -29,6 +30,7 @@ from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.playbooks import backup_runs, playbook_runs
 from tests.integration.support.services.s3 import S3
 from tests.real.support.broker import POD, ManagedBroker
+from tests.real.support.raw_mqtt import RawClient
 
 MAX_RESTIC_RATIOS = {
     "the second restic backup of a new cluster": 0.6,
@@ -37,6 +39,8 @@ MAX_RESTIC_RATIOS = {
     "its restore after the loss of the namespace, until MQTT works": 0.6,
 }
 MAX_GAP_SECONDS = 3
+MESSAGE_BYTES = 1 << 17
+GROWTH_OPERATIONS = ("a snapshot backup", "a first restic backup", "its restore in place")
 CSI_DRIVER_LOG = LOGS_DIR / "csi-driver-ebs.csi.aws.com.log"
 FREEZE_PATTERN = re.compile(r"thawed .* frozen=(?:(\d+)m(?=\d))?([\d.]+)(m?s)$", re.MULTILINE)
 
@@ -48,6 +52,10 @@ def _time_verified_backup(cluster: Cluster, **variables: t.Any) -> tuple[float, 
     seconds, backup = time.monotonic() - start, run.last_result("pc_backup")
     assert backup["complete"] and backup["level"] == 2, run.output
     return seconds, backup
+
+
+def _confirm_restore(backup: Object) -> Object:
+    return {"pc_backup_id": backup["id"], "pc_confirm_backup": backup["id"], "pc_confirm": NAME}
 
 
 def measure_restic_cycle(namespace: str, rounds: int) -> Iterator[bool]:
@@ -82,7 +90,7 @@ def _time_restic_cycle(
         _time_verified_backup(cluster, pc_backup_method="restic", **variables)  # creates the repository
         backup_seconds, backup = _time_verified_backup(cluster, pc_backup_method="restic", **variables)
         by_hand = _time_restic_by_hand(cluster, f"{repository}-by-hand") if times_restic else ()
-        confirmed = {"pc_backup_id": backup["id"], "pc_confirm_backup": backup["id"], "pc_confirm": NAME}
+        confirmed = _confirm_restore(backup)
         start = time.monotonic()
         outage_seconds = time_outage(
             cluster, lambda: cluster.play_successfully("restore", quick=False, **confirmed, **variables)
@@ -111,6 +119,28 @@ def _time_restic_by_hand(cluster: Cluster, repository: str) -> tuple[float, floa
     # A finished pod that names a PVC would block the restore.
     kubectl("delete", "pods", "--field-selector=status.phase=Succeeded", "-n", cluster.namespace)
     return backup_seconds, restore_seconds
+
+
+def measure_growth_with_messages(namespace: str, _rounds: int) -> Iterator[bool]:
+    """Back up and restore 0.5 GiB of random messages, and then 1 GiB. No time may grow more than the data."""
+    times = []
+    with deploy_servers(namespace, {}) as (cluster, _seconds):
+        s3, broker = S3(cluster, "10Gi"), ManagedBroker(cluster)
+        publish_messages(cluster, broker)
+        for name in ("half", "whole"):
+            with RawClient(broker.address, broker.superuser, name, clean=True) as client:
+                for _number in range(GIB // 2 // MESSAGE_BYTES):
+                    client.publish("bulk", base64.b64encode(os.urandom(MESSAGE_BYTES * 3 // 4)).decode())
+            repository = {"pc_backup_repository": f"{s3.backup_variables['pc_backup_repository']}-{name}"}
+            snapshot_seconds, _backup = _time_verified_backup(cluster)
+            restic_seconds, backup = _time_verified_backup(cluster, pc_backup_method="restic", **repository)
+            start = time.monotonic()
+            cluster.play_successfully("restore", quick=False, **_confirm_restore(backup), **repository)
+            times.append((snapshot_seconds, restic_seconds, time.monotonic() - start))
+            assert_messages_kept(broker)
+            print(f"the backup has {backup['bytes'] / GIB:.2f} GiB", flush=True)
+    for operation, half, whole in zip(GROWTH_OPERATIONS, *times, strict=True):
+        yield report_ratio(f"{operation} with 1 GiB of messages", whole, half, "0.5 GiB", 2)
 
 
 def measure_aged_backup(namespace: str, rounds: int) -> Iterator[bool]:
