@@ -15,6 +15,8 @@ import types
 
 # Imports create many objects and almost no garbage, so frequent garbage collections only cost time.
 ALLOCATIONS_PER_COLLECTION = 50_000
+# These parts of the Kubernetes client import pydantic and OAuth libraries, which most logins never use.
+LAZY_IMPORTERS = ("kubernetes.config.", "kubernetes.dynamic")
 
 
 def launch(module: str, task_action: str, packages: dict[str, str], bytecode_folder: str | None) -> None:
@@ -27,6 +29,9 @@ def launch(module: str, task_action: str, packages: dict[str, str], bytecode_fol
     """
     gc.set_threshold(ALLOCATIONS_PER_COLLECTION)
     atexit.register(gc.freeze)  # the last garbage collection would visit every imported class
+    if sys.version_info >= (3, 15):
+        sys.set_lazy_imports_filter(lambda importer, *_imported: str(importer).startswith(LAZY_IMPORTERS))
+        sys.set_lazy_imports("all")
     sys.pycache_prefix = sys.pycache_prefix or bytecode_folder
     for name, folder in packages.items():
         package = sys.modules[name] = types.ModuleType(name)
