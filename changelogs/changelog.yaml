@@ -1142,6 +1142,7 @@ releases:
       - Check mode no longer reports that no action is needed while an update is unfinished.
       - In check mode, ``restart``, ``drain`` and an unfinished update report a change
         even if the run would first wait for a stable cluster.
+      - A node that has not reported its size yet no longer fails a playbook with ``internal``.
       - The plan of a canary lists only the restart that the run makes.
       - broker - a run no longer removes ``pc_labels`` and a cloud's annotations from
         the Service ``NAME-broker-member-101``.

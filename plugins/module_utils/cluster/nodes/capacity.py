@@ -23,7 +23,8 @@ SPARE_POD_COUNT = 2
 
 def compute_free_capacity(node: Object, pods: Iterable[Object]) -> Amounts:
     """Return the CPU and the memory of a node that these pods have not requested."""
-    allocatable, used = node["status"]["allocatable"], [sum_resources(pod, "requests") for pod in pods]
+    allocatable = node["status"].get("allocatable") or {}  # until a new node's kubelet has reported
+    used = [sum_resources(pod, "requests") for pod in pods]
     return {
         name: max(Fraction(0), parse_quantity(allocatable.get(name, "0")) - sum(u.get(name, 0) for u in used))
         for name in UNITS

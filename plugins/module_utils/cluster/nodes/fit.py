@@ -91,7 +91,8 @@ def check_resource_requests_fit_on_a_node(
     server: sizing.Server = sizing.MEMBER,
 ) -> Iterator[Refused]:
     """Yield an error for each resource request that no node could satisfy, even if it were empty."""
-    nodes = [node for node in all_nodes if not node["spec"].get("unschedulable")]
+    reporting = (node for node in all_nodes if "allocatable" in node["status"])  # a new node has no size yet
+    nodes = [node for node in reporting if not node["spec"].get("unschedulable")]
     if not nodes:
         return
     for resource, value in requests.items():
