@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The placeholder pod that must be scheduled before a working pod is stopped."""
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes import fit
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.nodes import capacity, fit
 
 GIB = 2**30
 
@@ -46,3 +46,10 @@ def test_capacity_placeholder_for_a_moving_pod_has_the_node_affinity_of_both_the
     values = [[rule["values"][0] for rule in term["matchExpressions"]] for term in placeholder.node_terms]
     assert values == [["a", "z"], ["b", "z"]]
     assert placeholder.build_scheduling_fields()["nodeSelector"] == {"disk": "ssd"}
+
+
+def test_node_that_has_not_reported_its_size_neither_refuses_a_pod_nor_has_room_for_it():
+    new, small = ({"spec": {}, "status": status} for status in ({}, {"allocatable": {"memory": "1Gi"}}))
+    assert not list(fit.check_resource_requests_fit_on_a_node({"memory": "2Gi"}, [new]))
+    assert list(fit.check_resource_requests_fit_on_a_node({"memory": "2Gi"}, [new, small]))
+    assert not any(capacity.compute_free_capacity(new, []).values())
